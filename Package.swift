@@ -384,7 +384,7 @@ let lake: [Target] = [
         "Derivation", .on,
         [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
-            "DuckDBProcess", "RecordPrivacy", "MyelinClient", "GRDBSQLite",
+            "DuckDBProcess", "RecordPrivacy", "GRDBSQLite",
         ]),
     module(
         "FlinkSQL", .off,

@@ -16,7 +16,7 @@ package struct OutputProtection: Sendable {
     package let sources: [String: Protection]
     /// The protection of each input, with the masks that its schemas add.
     package private(set) var inputs: [Protection] = []
-    /// The masked fields that the present query reads although it is an aggregate, as `TOPIC:FIELD`.
+    /// The masked or encrypted fields that the present query reads although it is an aggregate, as `TOPIC:FIELD`.
     package private(set) var barredFields: [String] = []
     private let lineage: DerivedLineage
     private let topics: [String: ProtectedTopic]
@@ -44,9 +44,14 @@ package struct OutputProtection: Sendable {
             if let bridged { all.formUnion(try Self.masks(of: query, given: bridged.topics, registry)) }
             inputs = query.inputs.indices.map { hidden[$0]?.protection ?? Protection() }
             guard query.grouping != nil else { continue }
-            barredFields = query.usedFields.filter { hidden[$0.source]?.bars($0) == true }.map {
-                "\($0.topic):\($0.name)"
+            let encrypted = try query.sources.map {
+                try counted[$0.topic]?.encryptedFields(as: $0.topic, in: registry) ?? []
             }
+            barredFields = query.usedFields.filter { field in
+                let path = field.path.map(ColumnName.field)
+                return hidden[field.source]?.bars(field) == true
+                    || encrypted[field.source].contains { $0.place.isWithin(path) }
+            }.map { "\($0.topic):\($0.name)" }
         }
         masks = all.sorted()
     }

@@ -37,7 +37,7 @@ struct SourceMasks {
         schema = try IcebergSchema(text: source.schema)
         let masker = RowMasker(
             topic: source.topic, maskedFields: facts.protection.maskedFields, learnedMasks: [], schema: schema,
-            in: SchemaScope(topic: source.topic, contextSetting: facts.contextSetting ?? "default"), registry)
+            in: facts.scope(as: source.topic), registry)
         protection = facts.protection.joined(with: Protection(maskedFields: masker.learnedMasks))
         showsKeys = facts.showsKeys
         let declaresEvents = schema.fields.map(\.name).contains(QueryLineage.eventColumn)

@@ -149,6 +149,13 @@ def test_a_replay_from_a_time_or_after_an_erasure_needs_its_loss_accepted(shop: 
     Pages(shop.portal.address, shop.account).submit(page, f"{page}/replay", confirm="stock", acceptLoss=loss, **{"from": time})
     reaches(stock, "units", {"C": 4})
 
+    stock.post("pause")
+    shop.write(shop.deliveries, {"sku": "C", "qty": 1})
+    stock.post("replay", {"from": time})
+    shop.trim(shop.deliveries, 3)
+    stock.post("resume")
+    assert "were deleted before the query read them" in stock.reaches("stopped")["cause"]
+
     shop.portal.node.myelin("erase", "start", "--topic", shop.sales, "--subject", "A", "--yes")
     assert f"erasures have removed from {shop.sales}" in stock.post("replay", {}, 409)["detail"]
 
@@ -159,14 +166,14 @@ def test_groups_expire_until_an_edit_keeps_them_for_ever(shop: Shop, tmp_path: P
     visits = shop.topic("visits")
     shop.write(visits, {"sku": "A", "day": old}, {"sku": "A", "day": today})
     query = f"SELECT day, count(*) AS n FROM {visits} GROUP BY day"
-    assert "at least a day" in shop.refusal(query, 422, keep="1h")
     assert "Cast all but one" in shop.refusal(f"SELECT day, day + 1 AS next, count(*) AS n FROM {visits} GROUP BY ALL", 422, keep="30d")
-    daily = Derived(shop, "daily", query, keep="30d")
+    # The second counts from the end of the day.
+    daily = Derived(shop, "daily", query, keep="1s")
     reaches(daily, "n", {today: 1})
     until(lambda: daily.show()["aggregate"].get("skippedRows") == 1, facts=daily.show)
 
     tool = Tool(shop.portal, shop.account, tmp_path)
-    assert tool.json("derived", "edit", daily.topic, f"{query} HAVING n > 0")["aggregate"]["keepMilliseconds"] == 30 * 86_400_000
+    assert tool.json("derived", "edit", daily.topic, f"{query} HAVING n > 0")["aggregate"]["keepMilliseconds"] == 1_000
     assert "only with a replay" in tool("derived", "edit", daily.topic, query, "--keep", "forever")
     tool("derived", "replay", daily.topic, "--yes")
     reaches(daily, "n", {old: 1, today: 1})

@@ -45,6 +45,11 @@ def test_each_group_is_found_by_its_key_and_by_its_value(portal: Portal, sold: D
     assert value_of(portal.node.registry, sold.topic, "Oslo") is None
 
 
+def test_a_key_is_missing_once_an_aggregate_without_rows_has_caught_up(portal: Portal, sold: Derived) -> None:
+    many = Derived(sold.team, "many", f"SELECT store FROM {sold.team.name}.sales GROUP BY store HAVING count(*) > 9")
+    assert value_of(portal.node.registry, many.topic, "Rome") is None
+
+
 def test_the_name_adds_up_no_history_and_neither_does_that_of_a_filtered_copy(sold: Derived) -> None:
     team = sold.team
     assert (sql(team.account, f"FROM {sold.topic}")["columns"], total(team, sold.topic)) == (["store", "units"], 2 * len(STORES))

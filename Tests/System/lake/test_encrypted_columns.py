@@ -141,3 +141,15 @@ def test_a_query_is_told_of_a_rule_that_comes_later(portal: Portal) -> None:
     assert "now encrypts" not in warnings and "Another version" in warnings
     cards = payments.write(1)
     assert payments.decrypted(derived.topic, derived.records(2)[1:]) == cards
+
+
+@pytest.mark.long
+def test_an_aggregate_stops_when_its_field_becomes_encrypted(portal: Portal) -> None:
+    payments = Payments(portal)
+    payments.register(encrypts=False)
+    uses = Derived(payments.team, "uses", f"SELECT card, count(*) AS n FROM {payments.topic} GROUP BY card")
+    uses.reaches("running")
+    payments.register()
+    payments.write(2)
+    assert f"encrypted now: {payments.topic}:card" in uses.reaches("stopped")["cause"]
+    assert uses.latest() == {}

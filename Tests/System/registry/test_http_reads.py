@@ -95,7 +95,10 @@ def test_only_committed_records_are_values_and_events(shop: Shop, topic: str) ->
             producer.begin_transaction()
             producer.produce(topic, key="K%C3%B6ln/A%2F1", value=str(units))
             assert producer.flush(PATIENCE) == 0
-            assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") in (None, 1)
+            if units == 1:
+                assert "first totals" in requests.get(f"{shop.registry}/topics/{topic}/keys/all", timeout=PATIENCE).text
+            else:
+                assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") == 1
             end(PATIENCE)
         assert stream.values(2) == ["1", "3"]
     assert value_of(shop.registry, topic, "K%C3%B6ln/A%2F1") == 3

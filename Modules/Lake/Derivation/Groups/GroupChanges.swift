@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import MyelinClient
 package import Primitives
-package import RecordBatch
 
 /// The records that one step of an aggregate writes. A nil value is a tombstone.
 package struct GroupChanges: Sendable {
@@ -14,19 +12,4 @@ package struct GroupChanges: Sendable {
     package var rows: [Change] = []
 
     package init() {}
-
-    /// - Parameter byteCountMax: Of a batch before compression, unless one record is larger.
-    package static func batches(
-        of changes: [Change], at time: Timestamp, byteCountMax: Int, headers: (SharedBytes) -> [RecordHeader]
-    ) -> [BatchBuilder] {
-        var batches: [BatchBuilder] = []
-        for (key, value) in changes {
-            let record = Record(timestamp: time, key: key, value: value, headers: headers(key))
-            if batches.last?.hasRoom(for: record, below: byteCountMax) != true {
-                batches.append(BatchBuilder(codec: .lz4, isTransactional: true))
-            }
-            batches[batches.count - 1].append(record)
-        }
-        return batches
-    }
 }

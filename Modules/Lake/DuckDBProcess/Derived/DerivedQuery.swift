@@ -52,6 +52,15 @@ public struct DerivedQuery: Sendable {
     /// Whether it has GROUP BY, or an aggregate of all records.
     public var isAggregate: Bool { AggregateSplit.isAggregate(syntax) }
 
+    /// The longest time that `time_bucket` or `date_trunc` gives one value in a column of an aggregate; zero without them.
+    public func bucketMilliseconds(ofColumn place: Int) async throws(DerivedRefusal) -> Int64 {
+        let questions = TimeBuckets.questions(aboutColumn: place, of: syntax)
+        guard !questions.isEmpty else { return 0 }
+        let answers = try await Self.answers(
+            to: questions, count: questions.count, about: nil, by: duckDB, limits: limits)
+        return answers.compactMap { Int64($0.text) }.reduce(0, max)
+    }
+
     /// Binds the query to empty tables, in a process that can read no file.
     ///
     /// - Parameters:

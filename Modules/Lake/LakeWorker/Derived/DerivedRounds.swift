@@ -62,6 +62,8 @@ actor DerivedRounds {
         let earliest = tools.now + (isAggregate ? Self.aggregateRoundTimeMin : Self.roundTimeMin)
         var summary = Summary(dueAt: earliest)
         do {
+            // The report of an earlier process with this worker's id would stay while the groups load.
+            if isAggregate, state == .starting, !derived.isPaused { try await report(.starting, of: derived) }
             let outcome = try await runner.round(among: workers)
             // After rows have failed, the next claim begins with steps that write only states. They prove nothing.
             if await !runner.owesRows || retries.failingSince == nil {

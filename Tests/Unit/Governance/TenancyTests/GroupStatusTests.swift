@@ -149,6 +149,13 @@ import Testing
         #expect(status.isMoving && !status.isStalled)
     }
 
+    @Test("a share group whose members have come and gone between two readings has stopped")
+    func briefShare() {
+        var status = Self.watched(for: 10) { Self.reading(at: $0, [($0, 11)], members: 0, age: 1) }
+        status.kind = .share
+        #expect(status.cause == .stopped)
+    }
+
     @Test("members that commit nothing in one partition are stuck after two minutes, and stalled after five")
     func stuck() {
         func status(after seconds: Int64) -> GroupStatus {

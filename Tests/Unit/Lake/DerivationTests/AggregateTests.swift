@@ -195,6 +195,19 @@ struct AggregateTests {
         #expect(Set(totals.rows.keys) == ["Riga/2027-01-09T10:05:00Z", "Rome/2027-01-09T10:05:00Z", "Rome/%00"])
     }
 
+    @Test(
+        "a group's time stands for its longest bucket",
+        arguments: [
+            ("time_bucket(INTERVAL 5 MINUTES, t), date_trunc('year', t)::VARCHAR FROM shop.sales", 300),
+            ("hour FROM (SELECT DATE_TRUNC('HOUR', t) AS hour FROM shop.sales)", 3_600),
+            ("time_bucket('2 months', t) FROM shop.sales", 62 * 86_400),
+            ("t FROM shop.sales WHERE t = date_trunc('day', t)", 0),
+        ] as [(String, Int64)])
+    func buckets(selection: String, seconds: Int64) async throws {
+        let query = try await Totals.parse("SELECT count(*), \(selection) GROUP BY ALL")
+        #expect(try await query.bucketMilliseconds(ofColumn: 1) == seconds * 1_000)
+    }
+
     @Test("a row that cannot be computed stops the query, without a value in the message")
     func failingGroup() async throws {
         let totals = try await totals("SELECT store, (sum(qty) * 100)::TINYINT AS x FROM shop.sales GROUP BY store")

@@ -26,9 +26,7 @@ final class Totals {
     init(_ text: String, sample: [String], continuing table: GroupTable? = nil) async throws {
         let shop = try Shop(fields: nil)
         let duckDB = try DuckDB(setting: installedDuckDB)
-        let limits = QueryLimits(
-            timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
-        let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
+        let query = try await Self.parse(text)
         let streams = try query.streams()
         let sources = streams.map { StreamSource(topic: "\($0)", masking: TopicMasking(of: "\($0)", shop.registry)) }
         var schemas = [Shop.customers: shop.customerColumns]
@@ -46,6 +44,12 @@ final class Totals {
         guard table == nil else { return }
         _ = try await self.table.add([arithmetic.initialGroups()], after: nil, publishes: false, by: arithmetic)
         note(try await self.table.publish(by: arithmetic))
+    }
+
+    static func parse(_ text: String) async throws -> DerivedQuery {
+        let limits = QueryLimits(
+            timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+        return try await DerivedQuery(parsing: text, by: DuckDB(setting: installedDuckDB), limits: limits)
     }
 
     /// - Returns: The keys of the output's new records.

@@ -68,6 +68,10 @@ struct KeyLookup {
         while leaders.loop.now < deadline {
             let ends = try await leaders.offsets(
                 at: .latest, in: admission.view.topic, as: Leaders.broker, withinMilliseconds: left)
+            // An aggregate commits a transaction to its output once it has caught up, even if it has no rows.
+            guard !admission.view.terms.isAggregate || ends.contains(where: { $0?.offset != .zero }) else {
+                throw ReaderRefusal(503, "The aggregate has not computed its first totals yet.")
+            }
             try await index.reach(ends, withinMilliseconds: left)
             let finding = try index.find(key)
             guard let (name, entry) = finding.match, !entry.isTombstone, entry != gone else {

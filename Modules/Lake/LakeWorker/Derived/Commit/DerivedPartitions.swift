@@ -145,7 +145,7 @@ package actor DerivedPartitions {
 
     private nonisolated func start(of index: Int32, through calls: ApplicationCalls) async throws -> ReadPosition {
         // The first fetch then reports the records that were deleted since the team has started the run.
-        if derived.definition.aggregate != nil, derived.start == nil {
+        if derived.definition.aggregate != nil {
             return ReadPosition(offset: Offset(derived.firstOffsets?[Int(index)] ?? 0), epoch: .none)
         }
         // Negative times have meanings of their own in ListOffsets.

@@ -75,7 +75,8 @@ package struct PartitionOutput: Sendable {
         batches.filter { $0.key.topic == topic }.values.joined().reduce(0) { $0 + Int64($1.recordCount) }
     }
 
-    private static func append(_ record: Record, to batches: inout [BatchBuilder], byteCountMax: Int) {
+    /// - Parameter byteCountMax: Of a batch before compression, unless one record is larger.
+    static func append(_ record: Record, to batches: inout [BatchBuilder], byteCountMax: Int) {
         if batches.last?.hasRoom(for: record, below: byteCountMax) != true {
             batches.append(BatchBuilder(codec: .lz4, isTransactional: true))
         }

@@ -7,19 +7,21 @@ internal import Tenancy
 
 extension DerivedAggregate {
     /// Nil for a query that treats each record by itself. An edit keeps the choices that it does not name.
-    init?(_ analysis: DerivedAnalysis, keep text: String?, anonymous: Bool?, after present: DerivedAggregate?)
-        throws(TenancyRefusal)
-    {
+    init?(
+        _ query: DerivedQuery, _ analysis: DerivedAnalysis, keep text: String?, anonymous: Bool?,
+        after present: DerivedAggregate?
+    ) async throws {
         let keep = if let text { try Self.milliseconds(ofKeep: text) } else { present?.expiry?.milliseconds }
         guard let aggregate = analysis.aggregate else {
             if keep != nil, text != nil {
-                throw .invalid(
+                throw TenancyRefusal.invalid(
                     field: "keep",
                     "deletes old groups, and the query has no GROUP BY. Leave it out, and set retention.ms of the output",
                     validValue: "")
             }
             guard anonymous != true else {
-                throw .invalid(field: "anonymous", "is only for a query with groups. Leave it out", validValue: "")
+                throw TenancyRefusal.invalid(
+                    field: "anonymous", "is only for a query with groups. Leave it out", validValue: "")
             }
             return nil
         }
@@ -27,14 +29,17 @@ extension DerivedAggregate {
         self.init(keyColumns: keys.map(\.name), partialText: analysis.tracedText, stateTypes: aggregate.stateTypes)
         isAnonymous = anonymous ?? present?.isAnonymous ?? false
         guard let keep else { return }
-        expiry = Expiry(column: try Self.time(among: keys, keptFor: keep).name, milliseconds: keep)
+        let place = aggregate.keyColumns[try Self.placeOfTime(among: keys)]
+        let time = analysis.columns[place]
+        let bucket = try await query.bucketMilliseconds(ofColumn: place)
+        expiry = Expiry(
+            column: time.name, milliseconds: keep,
+            bucketMilliseconds: max(bucket, time.typeName == "DATE" ? Milliseconds.day : 0))
     }
 
     /// The column that tells when a group expires.
-    private static func time(among keys: [DerivedColumn], keptFor milliseconds: Int64) throws(TenancyRefusal)
-        -> DerivedColumn
-    {
-        let times = keys.filter { $0.typeName == "DATE" || $0.typeName.hasPrefix("TIMESTAMP") }
+    private static func placeOfTime(among keys: [DerivedColumn]) throws(TenancyRefusal) -> Int {
+        let times = keys.indices.filter { keys[$0].typeName == "DATE" || keys[$0].typeName.hasPrefix("TIMESTAMP") }
         guard let time = times.first else {
             throw .invalid(
                 field: "keep",
@@ -45,12 +50,8 @@ extension DerivedAggregate {
         guard times.count == 1 else {
             throw .invalid(
                 field: "keep",
-                "could go by \(times.map { "'\($0.name)'" }.joined(separator: " or ")). Cast all but one of these to "
+                "could go by \(times.map { "'\(keys[$0].name)'" }.joined(separator: " or ")). Cast all but one of these to "
                     + "VARCHAR", validValue: "")
-        }
-        guard time.typeName != "DATE" || milliseconds >= Milliseconds.day else {
-            throw .invalid(
-                field: "keep", "has to be at least a day, or today's '\(time.name)' would expire", validValue: "30d")
         }
         return time
     }

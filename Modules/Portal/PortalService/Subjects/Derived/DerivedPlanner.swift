@@ -175,8 +175,8 @@ struct DerivedPlanner: SubjectService {
             return source
         }
         definition.furtherInputs = further.isEmpty ? nil : further
-        definition.aggregate = try DerivedAggregate(
-            analysis, keep: request.keep, anonymous: request.anonymous, after: present?.aggregate)
+        definition.aggregate = try await DerivedAggregate(
+            query, analysis, keep: request.keep, anonymous: request.anonymous, after: present?.aggregate)
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
         let protection = try await derivedProtection.plan(

@@ -208,6 +208,8 @@ extension DerivedDefinition {
     func encryptionWarnings(under lineage: QueryLineage, _ registry: RegistryImage, _ budget: WorkBudget) throws
         -> [String]
     {
+        // An aggregate stops instead.
+        guard aggregate == nil else { return [] }
         let readable = Set(try registered.ruleSet.domainRules.map(\.cipher))
         return try zip(sources, lineage.sources.indices).compactMap { source, index in
             guard let latest = registry.versions(of: RecordPart.value.subject(of: source.topic)).last,

@@ -62,7 +62,8 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
     var key: String?
 
     @Option(
-        help: ArgumentHelp("Delete groups whose time is longer ago than this. Default: forever.", valueName: "duration")
+        help: ArgumentHelp(
+            "Delete a group this long after its period has ended. Default: forever.", valueName: "duration")
     )
     var keep: String?
 
@@ -90,7 +91,8 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
         var created = try await portal.verbatim(call)
         let warnings = created.warnings
         // The next command of a script may read the totals.
-        for _ in 0..<Self.startPollCountMax where created.aggregate != nil && created.state == .starting {
+        let deadline = ContinuousClock.now + .seconds(10)
+        while created.aggregate != nil, created.state == .starting, .now < deadline {
             try await Task.sleep(for: .milliseconds(100))
             guard let now = try? await portal.verbatim(derived.call(DerivedEndpoints.show)) else { break }
             created = now
@@ -98,8 +100,6 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
         try context.show(created, as: common.output)
         for line in warnings.filter({ !created.warnings.contains($0) }).asWarnings { context.console.tell(line) }
     }
-
-    private static let startPollCountMax = 100
 }
 
 struct DerivedEditCommand: ParsableCommand, PortalCommand {
