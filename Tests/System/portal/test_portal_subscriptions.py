@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path
@@ -15,11 +16,13 @@ import pytest
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient
 
+from harness import links
 from harness.node import BINARIES, clean_environment
 from harness.portal.api import Portal
 from harness.portal.api_world import LOOPBACK_HOOKS
 from harness.portal.command_line import run_tool, tool_json
 from harness.portal.receivers import HookServer, Post
+from harness.portal.regions import SitePortal
 from harness.portal.tenant_clients import Team, answered
 from harness.portal.visitor import Visitor
 from harness.ports import free_ports
@@ -83,10 +86,10 @@ class Receiver:
 
 
 class Subscription:
-    def __init__(self, team: Team, topic: str, receiver: Receiver, start: str = "earliest") -> None:
+    def __init__(self, team: Team, topic: str, receiver: Receiver, start: str = "earliest", **more: Any) -> None:
         self.team, self.receiver, self.name = team, receiver, f"out{next(numbers)}"
         self.user, self.path = f"{team.name}.{self.name}", f"tenants/{team.name}/subscriptions/{self.name}"
-        wish = {"name": self.name, "topic": topic, "url": receiver.url, "from": start}
+        wish = {"name": self.name, "topic": topic, "url": receiver.url, "from": start} | more
         receiver.trust(answered(team.account.post(f"tenants/{team.name}/subscriptions", wish), 201)["secret"])
 
     def show(self) -> dict[str, Any]:
@@ -197,10 +200,15 @@ def test_a_grant_decides_what_arrives_also_for_records_that_are_fetched(portal: 
     topic = shop.topic("sales", classification="personal", maskedFields=["card"])
     shop.write(topic, [{"id": number, "card": "4111", "phone": "555-0100"} for number in range(3)])
     gate = Gate()
-    subscription = Subscription(Team(portal, "reports"), topic, Receiver(hooks, gate))
+    subscription = Subscription(Team(portal, "reports"), topic, Receiver(hooks, gate), purpose="Reports.")
     assert "waits for its access" in subscription.show()["health"]["cause"]
-    [request] = [each["id"] for each in shop.get("requests")["items"] if each.get("application") == subscription.user]
+    [asked] = [each for each in shop.get("requests")["items"] if each.get("application") == subscription.user]
+    assert asked["purpose"].endswith(f"posts it to {hooks.url.removeprefix('http://')}. Reports.")
+    request = asked["id"]
     answered(shop.account.post(f"requests/{request}/approve"))
+    [port] = free_ports(1)
+    moved = subscription.team.account.call("PATCH", subscription.path, {"url": f"http://127.0.0.1:{port}/elsewhere"})
+    assert "decides which server" in answered(moved, 409)["detail"]
     assert gate.is_reached.wait(PATIENCE), subscription.show()
     answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["card", "phone"]}))
     gate.is_open.set()
@@ -230,6 +238,20 @@ def test_an_erasure_reaches_fetched_records_and_its_certificate_names_the_sink(s
     assert shop.get(f"sinks/{subscription.user}")["systems"] == [f"HTTP {hooks.url.removeprefix('http://')}"]
 
 
+@pytest.mark.long
+def test_a_retry_lacks_the_record_that_an_order_at_the_brokers_has_erased(portal: Portal, shop: Shop, hooks: HookServer) -> None:
+    topic, gate = shop.topic("people", settings={"myelin.erasure.subject": "key"}), Gate()
+    assert not shop.till.write(topic, [{"key": name, "value": json.dumps(name)} for name in ("ann", "bob")])
+    subscription = Subscription(shop, topic, Receiver(hooks, lambda post: gate(post) and refusing("ann")(post)))
+    assert gate.is_reached.wait(PATIENCE), subscription.show()
+    order = links.tool(portal.node, "erase", "start", "--topic", topic, "--subject", "ann", "--yes")["id"]
+    until(lambda: subscription.user in portal.node.myelin("erase", "certificate", order, check=False).stdout, "the certificate")
+    earlier = len(subscription.receiver.posts)
+    gate.is_open.set()
+    subscription.awaits(["bob"])
+    assert not any(b'"ann"' in post.raw for post in subscription.receiver.posts[earlier:])
+
+
 def test_a_residency_needs_an_administrators_word_on_the_server(portal: Portal, shop: Shop, hooks: HookServer) -> None:
     topic, receiver = shop.topic("bound", settings={"myelin.residency": "eu-*"}), Receiver(hooks)
     path, wish = f"tenants/{shop.name}/subscriptions", {"name": "out", "topic": topic, "url": receiver.url}
@@ -247,7 +269,8 @@ def test_a_refusal_names_its_cause(shop: Shop, hooks: HookServer) -> None:
     path, wish = f"tenants/{shop.name}/subscriptions", {"name": "out", "topic": shop.topic("orders"), "url": hooks.url}
     for change, status, cause in [
             ({"url": "https://127.0.0.2/in"}, 409, "myelin.portal.webhook.hosts"), ({"url": "ftp://127.0.0.1/in"}, 422, "web server"),
-            ({"topic": "orders"}, 422, "full name"), ({"from": "2999-01-01"}, 422, "in the past"), ({"name": "till"}, 409, "its own")]:
+            ({"topic": "orders"}, 422, "'orders', which does not exist: give its full name"), ({"from": "2999-01-01"}, 422, "in the past"),
+            ({"name": "till"}, 409, "its own")]:
         assert cause in answered(shop.account.post(path, wish | change), status)["detail"]
     assert not shop.get(path)["items"]
 
@@ -354,3 +377,47 @@ def test_a_kill_loses_no_record_and_one_of_two_portals_sends(hooks: HookServer, 
                 assert len(subscription.receiver.records) == before + 5
             finally:
                 second.terminate()
+
+
+@pytest.mark.long
+def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookServer, own_site: Callable[..., links.Site]) -> None:
+    settings = LOOPBACK_HOOKS | {"myelin.portal.password.cost": 4}
+    old, new = own_site("eu-west", settings=settings), own_site("eu-north", settings=settings)
+    primary, standby = SitePortal(old), SitePortal(new)
+    shop = Team(primary, "shop")
+    orders, refunds = shop.topic("orders"), shop.topic("refunds")
+    # The source's leader epochs then differ from those that the mirrors stamp.
+    old.restart()
+    primary.serve([shop], [])
+    links.link(new, old, "dr", orders, "--portal")
+    links.link(new, old, "late", refunds)
+    standby.until_refuses("this portal is a standby")
+
+    links.produce(old, orders, ["0", "1", "2", "3"])
+    stuck = Subscription(shop, orders, Receiver(hooks, refusing(2)))
+    until(lambda: stuck.show().get("failingRecord") == "0/2", "the failure", stuck.show)
+    # This one's position reaches the standby in the rows, but the records before that position do not.
+    links.produce(old, refunds, ["0"])
+    links.until_mirrored(old, new, refunds)
+    new.myelin("link", "pause", "late")
+    links.produce(old, refunds, ["1"] * 5)
+    ahead = Subscription(shop, refunds, Receiver(hooks), "latest")
+    ahead.catches_up()
+    for topic in (orders, "_portal"):
+        links.until_mirrored(old, new, topic)
+
+    old.kill()
+    stuck.receiver.judge = lambda _: 204
+    # Only the end of the dead portal's lease, after 12 s, would let a standby send.
+    time.sleep(14)
+    assert stuck.receiver.values == [0, 1]
+
+    new.myelin("link", "failover", "late", "--yes")
+    links.produce(new, refunds, [str(number) for number in range(10, 20)])
+    new.myelin("link", "failover", "dr", "--yes")
+    standby.serve([shop], [])
+    links.produce(new, orders, ["4"])
+    stuck.awaits([0, 1, 2, 3, 4])
+    ahead.awaits(list(range(10, 20)))
+    sent = [record for post in stuck.receiver.posts for record in post.body["records"]]
+    assert len({record["id"] for record in sent}) == 5

@@ -110,6 +110,21 @@ struct SubscriptionTests {
         #expect(try world.permit == nil && world.health.cause == "It has no grant to read 'web.clicks'.")
     }
 
+    @Test("only an administrator of its owner lets another team's topic go to another server")
+    func approvedServer() throws {
+        var world = try World(topic: "web.clicks")
+        func redirect(to server: String, as person: TenancyWorld.Person) throws {
+            try world.decide(as: person) { [address = world.address] in
+                try $0.subscriptions.redirect(address, to: World.receiver(server), by: $1)
+            }
+        }
+        #expect(throws: TenancyRefusal.self) { try redirect(to: "b.example:443", as: .admin) }
+        try world.decide(as: .stranger) { try $0.requests.approve("out", reason: nil, by: $1) }
+        #expect(throws: TenancyRefusal.self) { try redirect(to: "a.example:8443", as: .admin) }
+        try redirect(to: "a.example:443", as: .developer)
+        try redirect(to: "b.example:443", as: .platformAdmin)
+    }
+
     @Test("a new topic of the same name is not read, and gets no sink")
     func newTopic() throws {
         var world = try World()
@@ -130,7 +145,8 @@ struct SubscriptionTests {
             try world.decide { try $0.subscriptions.skip("2/18", of: address, by: $1) }
         }
         try world.decide(as: .developer) { try $0.subscriptions.skip("2/17", of: address, by: $1) }
-        let checkpoint = SubscriptionCheckpoint(id: World.id, offsets: [], hasBegun: true, caughtUpAt: nil)
+        let checkpoint = SubscriptionCheckpoint(
+            id: World.id, topicID: nil, offsets: [], hasBegun: true, caughtUpAt: nil)
         try world.tenancy.rows.decide {
             try $0.subscriptions.save(checkpoint, under: old)
             try $0.subscriptions.noteFailure("It fails.", at: gap(15, 18), under: old)

@@ -10,6 +10,8 @@ struct SubscriptionEditCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "edit", abstract: "Sends the next records to another URL, with the same secret.",
         discussion: """
+            For another tenant's topic, the URL has to keep its host and port, which the owner has approved.
+
             EXAMPLES:
               myelin subscription edit shop.alerts --url https://example.com/v2/stock
               myelin subscription edit shop.alerts --region eu-west-1

@@ -58,9 +58,11 @@ public struct SubscriptionCheckpoint: Row, Hashable {
     public static let kind = "subscription-checkpoint"
 
     public let id: String
+    /// The topic that has these offsets and epochs. After a failover, the subscription reads a mirror with another id.
+    public let topicID: TopicID?
     /// By partition. One that was added later begins at 0.
     public var offsets: [Int64]
-    /// The leader epochs before the offsets, by which brokers tell that a failover has replaced those records.
+    /// The leader epochs before the offsets, by which brokers tell that an election or a restore has lost records.
     public var epochs: [Int32]
     /// Whether the group's offsets are this subscription's, and not those of an earlier one of its name.
     public var hasBegun: Bool
@@ -68,8 +70,11 @@ public struct SubscriptionCheckpoint: Row, Hashable {
     /// loss of tombstones until it has caught up.
     public var caughtUpAt: Timestamp?
 
-    public init(id: String, offsets: [Int64], epochs: [Int32] = [], hasBegun: Bool, caughtUpAt: Timestamp?) {
+    public init(
+        id: String, topicID: TopicID?, offsets: [Int64], epochs: [Int32] = [], hasBegun: Bool, caughtUpAt: Timestamp?
+    ) {
         self.id = id
+        self.topicID = topicID
         self.offsets = offsets
         self.epochs = epochs
         self.hasBegun = hasBegun

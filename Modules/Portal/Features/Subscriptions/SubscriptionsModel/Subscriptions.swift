@@ -90,12 +90,13 @@ extension Subscriptions {
     }
 
     /// The topic that a new subscription may name.
-    public func topic(for wish: SubscriptionWish) throws -> OwnedTopic {
+    fileprivate func topic(for wish: SubscriptionWish) throws -> OwnedTopic {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(wish.address.environment, wish.topic)),
             topic.state != .removing
         else {
             let advice = wish.topic.contains(".") ? "create it first" : "give its full name, with its team"
-            throw TenancyRefusal.invalid(field: "topic", "names no topic that exists: \(advice)", validValue: "")
+            throw TenancyRefusal.invalid(
+                field: "topic", "names '\(wish.topic)', which does not exist: \(advice)", validValue: "")
         }
         try rows.workers.requireNoStorage(topic)
         return topic
@@ -115,9 +116,9 @@ extension Subscriptions<Draft> {
         let topic = try topic(for: wish)
         let receiver = try checked(wish.receiver, after: nil, by: account)
         let application = try draft.applications.create(address.name, of: tenant, in: environment, by: account)
-        let asked = ProjectWish(
-            isMasked: wish.isMasked,
-            purpose: wish.purpose ?? "The subscription \(address.name) posts it to \(receiver.server).")
+        // The owner approves the server too, so the team's own words only follow it.
+        let destination = "The subscription \(address.name) posts it to \(receiver.server)."
+        let asked = ProjectWish(isMasked: wish.isMasked, purpose: destination + (wish.purpose.map { " \($0)" } ?? ""))
         let access = try draft.requests.requestMissing(
             topic.tenant == tenant ? [] : [(topic, .read)], for: address.user, asked, by: account
         ) { token }
@@ -126,7 +127,9 @@ extension Subscriptions<Draft> {
         case .earliest: break
         case .time(let start): time = start
         case .offsets(let offsets):
-            put(SubscriptionCheckpoint(id: application.id, offsets: offsets, hasBegun: false, caughtUpAt: now))
+            put(
+                SubscriptionCheckpoint(
+                    id: application.id, topicID: topic.topicID, offsets: offsets, hasBegun: false, caughtUpAt: now))
         }
         let subscription = Subscription(
             environment: environment, tenant: tenant, name: address.name, topic: topic.name,
@@ -141,6 +144,7 @@ extension Subscriptions<Draft> {
         _ address: SubscriptionAddress, to receiver: Subscription.Receiver, by account: Account
     ) throws -> Subscription {
         var subscription = try subscription(at: address, for: account, as: .developer)
+        if receiver.server != subscription.receiver.server { try requireSayOverServer(of: subscription, account) }
         subscription.receiver = try checked(receiver, after: subscription.receiver, by: account)
         try changeStatus(of: subscription) { $0.failure = nil }
         return revise(subscription, by: account)
@@ -244,6 +248,17 @@ extension Subscriptions<Draft> {
             throw TenancyRefusal.conflict(
                 .limitReached, "a cluster can have \(Self.countMax) subscriptions: delete one, or use a sink connector")
         }
+    }
+
+    /// The owner of another team's topic decides on access for one server. Its administrators may choose another.
+    private func requireSayOverServer(of subscription: Subscription, _ account: Account) throws {
+        guard let topic = try find(OwnedTopic.self, subscription.topicRowID), topic.tenant != subscription.tenant,
+            try rows.role(of: account, in: topic.tenant) != .admin
+        else { return }
+        throw TenancyRefusal.conflict(
+            .protected,
+            "team '\(topic.tenant)' decides which server gets '\(topic.name)': keep \(subscription.receiver.server), "
+                + "or create a new subscription, which asks that team")
     }
 
     /// As with a Connect worker, a residency relies on a platform administrator's word.

@@ -36,7 +36,7 @@ package struct NewSubscription: APIBody {
 }
 
 package struct SubscriptionEdit: APIBody {
-    /// Absent: as before.
+    /// Absent: as before. For another tenant's topic, it has to keep its host and port.
     package var url: String?
     /// Only a platform administrator may state it. Absent: as before, or none if the URL has another server.
     package var region: String?

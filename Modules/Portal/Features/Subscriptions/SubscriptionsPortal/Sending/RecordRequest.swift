@@ -87,13 +87,24 @@ struct RecordRequest {
             positions[step.partition] = step.next
             lastPartition = step.partition
             guard let record = step.record else { continue }
-            // After a failover or a restore, a new record can have the offset of a lost one, but not all of these.
-            let place = "\(step.partition.partition)-\(record.offset)-\(step.next.epoch.rawValue)"
-            let id = "\(subscription.token)-\(place)-\(record.timestamp.rawValue)"
+            let id = "\(subscription.token)-\(step.partition.partition)-\(record.offset)-\(record.digest)"
             if ids.isEmpty { firstRecord = (step.partition, record.offset) } else { body.append(UInt8(ascii: ",")) }
             ids.append(id)
             body += try await writer.json(of: record, in: step.partition, id: id).utf8
         }
         body += "]}".utf8
+    }
+}
+
+extension Record {
+    /// Tells the record from a new one that takes its offset after a failover or a restore. The leader epoch cannot,
+    /// because a mirror stamps its own on the same record.
+    fileprivate var digest: String {
+        var bytes = Array("\(timestamp.rawValue)".utf8)
+        for part in [key, value] + headers.flatMap({ [$0.key, $0.value] }) {
+            bytes += " \(part?.count ?? -1) ".utf8
+            if let part { bytes += part.array }
+        }
+        return String(fingerprint(of: bytes).prefix(16))
     }
 }

@@ -23,6 +23,9 @@ package struct RequestSize: Sendable {
         }
     }
 
+    /// The portal has dropped a request, because its records became too old while it was being built.
+    package mutating func noteSlowBuild() { recordCount = 1 }
+
     /// - Parameter status: Nil if the receiver has not answered.
     package mutating func noteFailure(ofRecords count: Int, bytes: Int, status: Int?) {
         recordCount = 1

@@ -19,6 +19,13 @@ struct Sending: SubjectService {
 
     var subscription: Subscription { permit.subscription }
     var callMilliseconds: Int64 { clock.milliseconds(of: .call) }
+
+    /// Waits for one of the team's turns, and holds it during `work`.
+    func inTurn<Value>(_ work: () async throws -> Value) async throws -> Value {
+        try await turns.take(for: subscription.tenant)
+        defer { turns.giveBack(of: subscription.tenant) }
+        return try await work()
+    }
 }
 
 extension Messenger {

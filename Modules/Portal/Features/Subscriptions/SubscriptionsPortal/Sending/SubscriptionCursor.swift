@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+internal import AdminProtocol
 internal import MyelinClient
 internal import PortalService
 internal import Primitives
 internal import SubscriptionsModel
 internal import Tenancy
+internal import WireProtocol
 
 /// Where a subscription is in each partition.
 ///
@@ -40,9 +43,9 @@ struct SubscriptionCursor {
                 positions = try await client.positions(
                     of: partitions, in: subscription.group, withinMilliseconds: sending.callMilliseconds)
             }
-            let epochs = Dictionary(uniqueKeysWithValues: zip(partitions, checkpoint.epochs.map { LeaderEpoch($0) }))
-            for (partition, offset) in zip(partitions, checkpoint.offsets) where positions[partition] == nil {
-                move(partition, to: Offset(offset), after: epochs[partition] ?? .none)
+            for (partition, stored) in zip(partitions, try await positions(in: checkpoint))
+            where positions[partition] == nil {
+                move(partition, to: stored.offset, after: stored.epoch)
             }
         } else {
             for (partition, offset) in try await firstOffsets(of: partitions) { move(partition, to: offset) }
@@ -85,8 +88,8 @@ struct SubscriptionCursor {
         try await commit()
         let sorted = positions.sorted { $0.key < $1.key }.map(\.value)
         let checkpoint = SubscriptionCheckpoint(
-            id: subscription.id, offsets: sorted.map(\.offset.rawValue), epochs: sorted.map(\.epoch.rawValue),
-            hasBegun: true, caughtUpAt: tombstones.caughtUpAt)
+            id: subscription.id, topicID: sending.permit.topicID, offsets: sorted.map(\.offset.rawValue),
+            epochs: sorted.map(\.epoch.rawValue), hasBegun: true, caughtUpAt: tombstones.caughtUpAt)
         try await sending.store.changeIfNeeded { [permit = sending.permit] in
             try $0.subscriptions.save(checkpoint, under: permit)
         }
@@ -154,6 +157,26 @@ struct SubscriptionCursor {
     private mutating func move(_ partition: TopicPartition, to offset: Offset, after epoch: LeaderEpoch = .none) {
         positions[partition] = ReadPosition(offset: offset, epoch: epoch)
         uncommitted.insert(partition)
+    }
+
+    /// By partition. A mirror that has taken over has its own leader epochs, and its own records from the handover on.
+    /// The checkpoint can lie behind that, because the rows may have been mirrored further than the topic.
+    private func positions(in checkpoint: SubscriptionCheckpoint) async throws -> [ReadPosition] {
+        var handovers: [Admin.Handover] = []
+        if let earlier = checkpoint.topicID, earlier != sending.permit.topicID {
+            let request = Admin.SuccessionListRequest.with { $0.topics = [subscription.topic] }
+            let succession = try await sending.cluster.admin.call(Admin.successionList, request).topics.first
+            guard succession?.state != "takingOver" else { throw Superseded() }
+            handovers = succession?.handovers ?? []
+        }
+        return checkpoint.offsets.enumerated().map { index, offset in
+            guard handovers.isEmpty else {
+                let end = index < handovers.count ? handovers[index].endOffset : .zero
+                return ReadPosition(offset: min(Offset(offset), end), epoch: .none)
+            }
+            let epoch = index < checkpoint.epochs.count ? LeaderEpoch(checkpoint.epochs[index]) : .none
+            return ReadPosition(offset: Offset(offset), epoch: epoch)
+        }
     }
 
     private func firstOffsets(of partitions: [TopicPartition]) async throws -> [TopicPartition: Offset] {

@@ -12,19 +12,22 @@ internal import WireProtocol
 
 /// Posts the records of one subscription, one request at a time, until its task is cancelled.
 ///
-/// It keeps no records while it waits for a turn or for its next attempt, and fetches them again. So the brokers decide
-/// on each request anew, by the grants, masks and erasures of that moment.
+/// Invariant: a request begins at most `ageMax` after a broker has served its records. Whatever the sender has waited
+/// for, it drops older records and fetches them again. So the brokers' ACLs, masks and erasures apply to each attempt.
 struct SubscriptionSender {
     private enum Outcome {
-        /// There are no records, apart from those that these partitions may have.
-        case idle(unavailable: Set<TopicPartition>)
+        case empty
+        /// The records were too old even for the first request.
+        case late
         case moved
         case failed(Webhook.Failure, record: SubscriptionStatus.Gap?)
     }
 
     private static let backoff = Backoff(firstMilliseconds: 1_000, atMost: 60_000)
     /// A fetch may fill further requests for this long. A producer's batch can have the records of many.
-    private static let freshness = Duration.milliseconds(250)
+    private static let reuse = Duration.milliseconds(250)
+    /// Enough for a fetch from another continent and the decoding of a full request.
+    private static let ageMax = Duration.seconds(1)
     /// The least time between two fetches, so that a steady stream goes out in batches.
     private static let spacing = Duration.milliseconds(20)
     private static let fetchByteCountMin = 64 << 10
@@ -66,12 +69,17 @@ struct SubscriptionSender {
         var needsPassword = true
         while !Task.isCancelled {
             do {
-                if needsPassword { try await login.setPassword() }
+                // With turns, the start of all senders at once cannot queue up writes ahead of the lease's renewal.
+                if needsPassword { try await sending.inTurn { try await login.setPassword() } }
                 needsPassword = false
                 let (client, watch) = try reader ?? makeReader()
                 reader = (client, watch)
                 var current: SubscriptionCursor
-                if let known = cursor.take() { current = known } else { current = try await begin(with: client) }
+                if let known = cursor.take() {
+                    current = known
+                } else {
+                    current = try await sending.inTurn { try await begin(with: client) }
+                }
                 defer { cursor = current }
                 try await step(&current, client: client, watch: watch)
             } catch is Superseded {
@@ -98,7 +106,9 @@ struct SubscriptionSender {
         try await lookAtTopic(&cursor)
         _ = try await mayPost()
         due.partitions = clock.uptime + Self.intervals.partitions
-        due.checkpoint = clock.uptime + cursor.tombstones.interval(atMost: Self.intervals.checkpoint)
+        // Senders that begin together must not store their checkpoints together.
+        let interval = cursor.tombstones.interval(atMost: Self.intervals.checkpoint)
+        due.checkpoint = clock.uptime + interval * Double.random(in: 0.1...1)
         return cursor
     }
 
@@ -107,10 +117,13 @@ struct SubscriptionSender {
     {
         try await doWhatIsDue(&cursor)
         try await clock.sleep(for: due.fetch - clock.uptime)
-        var outcome = try await fetchAndDeliver(&cursor, client: client)
-        if case .idle(let unavailable) = outcome {
+        var (outcome, unavailable) = try await sending.inTurn { try await fetchAndDeliver(&cursor, client: client) }
+        if case .empty = outcome, unavailable.isEmpty { try await noteSuccess() }
+        switch outcome {
+        case .moved, .failed: break
+        case .empty, .late:
             try await cursor.commit()
-            if unavailable.isEmpty { try await noteSuccess() }
+            // The watch returns the first answer of any leader, so a slow leader does not make its records late.
             let wait = unavailable.isEmpty ? Self.intervals.partitions : .seconds(1)
             let answers = await watch.next(
                 after: cursor.positions.filter { !unavailable.contains($0.key) },
@@ -118,7 +131,7 @@ struct SubscriptionSender {
             // The next step fetches the records again if it has to wait, and deals with refusals.
             guard sending.turns.maybeTake(for: subscription.tenant) else { return }
             defer { sending.turns.giveBack(of: subscription.tenant) }
-            outcome = try await deliver(FetchedRecords(answers, after: cursor.inTurn), &cursor) ?? outcome
+            outcome = try await deliver(FetchedRecords(answers, after: cursor.inTurn), servedAt: clock.uptime, &cursor)
         }
         // A record's name refers to the committed position.
         try await cursor.commit()
@@ -127,32 +140,38 @@ struct SubscriptionSender {
         await pause(because: "\(what) not delivered: \(failure.reason).", at: record, until: failure.pausedUntil)
     }
 
+    /// Call it with a turn.
     private mutating func fetchAndDeliver(_ cursor: inout SubscriptionCursor, client: MyelinClient) async throws
-        -> Outcome
+        -> (Outcome, unavailable: Set<TopicPartition>)
     {
-        try await sending.turns.take(for: subscription.tenant)
-        defer { sending.turns.giveBack(of: subscription.tenant) }
-        let positions = cursor.inTurn
+        let (positions, start) = (cursor.inTurn, clock.uptime)
         let answers = await client.continuations(
             of: positions, in: sending.permit.topicID, byteCountMax: fetchByteCount, rack: nil, waits: false,
             withinMilliseconds: 2 * sending.callMilliseconds)
         let unavailable = try await cursor.examine(answers)
-        return try await deliver(FetchedRecords(answers, after: positions), &cursor) ?? .idle(unavailable: unavailable)
+        return (try await deliver(FetchedRecords(answers, after: positions), servedAt: start, &cursor), unavailable)
     }
 
-    /// Call it with a turn, right after the fetch. Nil if that has brought nothing.
-    private mutating func deliver(_ records: FetchedRecords, _ cursor: inout SubscriptionCursor) async throws
-        -> Outcome?
+    /// Call it with a turn, right after the fetch.
+    ///
+    /// - Parameter servedAt: The uptime from which the age of the records counts.
+    private mutating func deliver(_ records: FetchedRecords, servedAt: Duration, _ cursor: inout SubscriptionCursor)
+        async throws -> Outcome
     {
         let fetchedAt = clock.uptime
         due.fetch = fetchedAt + Self.spacing
-        guard !records.isEmpty else { return nil }
+        guard !records.isEmpty else { return .empty }
         try await cursor.requireAllTombstones(in: records)
-        var fetched = records
+        var (fetched, outcome) = (records, Outcome.late)
         repeat {
             let request = try await RecordRequest(from: &fetched, size, of: subscription, by: writer)
             if let (partition, offset) = request.firstRecord {
-                guard try await mayPost() else { break }
+                guard try await mayPost() else { return .moved }
+                guard clock.uptime <= servedAt + Self.ageMax else {
+                    // A request that takes too long to build would be late again.
+                    if clock.uptime > fetchedAt + Self.ageMax { size.noteSlowBuild() }
+                    return outcome
+                }
                 if let failure = await post(request) {
                     cursor.stay(at: partition)
                     let record = cursor.positions[partition].map {
@@ -162,12 +181,14 @@ struct SubscriptionSender {
                 }
             }
             cursor.pass(request)
+            outcome = .moved
             if request.recordCount > 0 { try await noteSuccess() }
-        } while !fetched.isEmpty && clock.uptime < fetchedAt + Self.freshness
-        return .moved
+        } while !fetched.isEmpty && clock.uptime < fetchedAt + Self.reuse
+        return outcome
     }
 
-    /// False if an erasure may have begun since the records were fetched.
+    /// False if the portal has learned of an erasure or its certificate since the records were fetched. It records the
+    /// orders that were placed at the brokers too, before it lets a sink's team confirm one.
     private mutating func mayPost() async throws -> Bool {
         let (permit, position) = try await sending.store.read { [id = subscription.id] rows in
             (try rows.subscriptions.permit(id, at: rows.now), try rows.rows.position(of: [Erasure.kind]))
