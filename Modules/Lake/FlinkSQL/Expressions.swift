@@ -12,7 +12,7 @@ struct Expressions {
         "COMPARE_LESSTHANOREQUALTO": "<=", "COMPARE_GREATERTHANOREQUALTO": ">=",
         "COMPARE_DISTINCT_FROM": "IS DISTINCT FROM", "COMPARE_NOT_DISTINCT_FROM": "IS NOT DISTINCT FROM",
     ]
-    private static let greatestDouble = "1.7976931348623157E308"
+    static let greatestDouble = "1.7976931348623157E308"
 
     /// What the operator reads, which the plan refers to by position.
     let columns: [Column]
@@ -53,7 +53,7 @@ struct Expressions {
     }
 
     /// DuckDB puts NaN, which 0 / 0 gives, after all numbers. In Java, each comparison with it is false.
-    private static func ordered(_ term: Term) -> String {
+    static func ordered(_ term: Term) -> String {
         guard term.type.isFloating, Double(term.description) == nil else { return term.description }
         return "CASE WHEN ABS(\(term)) >= 0 OR \(term) IS NULL THEN \(term) ELSE \(greatestDouble) END"
     }
@@ -102,7 +102,7 @@ struct Expressions {
     }
 
     /// - Parameter value: Nil for null.
-    private static func constant(_ value: JSONValue?, _ type: TermType) throws -> Term {
+    static func constant(_ value: JSONValue?, _ type: TermType) throws -> Term {
         guard let value else { return Term("CAST(NULL AS \(type.sql))", type) }
         if type == .boolean { return Term(value == true ? "TRUE" : "FALSE", type) }
         if type == .text { return Term(Term.literal(value.stringValue ?? ""), type) }
@@ -135,40 +135,5 @@ struct Expressions {
     /// Of an interval's days and clock time.
     static func microseconds(of interval: JSONValue) -> Int128 {
         Int128(interval.integer("days") ?? 0) * Int128(Term.day) + Int128(interval.integer("micros") ?? 0)
-    }
-
-    /// - Parameter read: Makes a term a column of the step before the aggregate.
-    func aggregate(_ node: JSONValue, reading read: (Term) -> Term) throws -> Term {
-        let (name, children) = (node.functionName, node.list("children"))
-        let known = [
-            "count_star", "count", "count_if", "countif", "approx_count_distinct", "sum", "avg", "mean", "min", "max",
-            "bool_and", "bool_or",
-        ]
-        guard known.contains(name), children.count <= 1 else { throw FlinkRefusal(lacking: "the aggregate \(name)") }
-        let type = try TermType(of: node)
-        if name == "count_star", node["filter"] == nil { return Term("COUNT(*)", type) }
-        var value = try children.first.map(term) ?? Term("1", .long)
-        if let filter = node["filter"] { value = Term("CASE WHEN \(try term(filter)) THEN \(value) END", value.type) }
-        // Flink has no estimate for streams, so it gives the exact count.
-        let distinct = node["aggregate_type"] == "DISTINCT" || name == "approx_count_distinct" ? "DISTINCT " : ""
-        switch name {
-        case "count_star", "count", "approx_count_distinct": return Term("COUNT(\(distinct)\(read(value)))", type)
-        case "min", "max", "bool_and", "bool_or":
-            let function = name == "min" || name == "bool_and" ? "MIN" : "MAX"
-            let extreme = "\(function)(\(read(Term(Self.ordered(value), value.type))))"
-            guard type.isFloating else { return Term(extreme, type) }
-            let restored =
-                "CASE WHEN \(extreme) = \(Self.greatestDouble) THEN CAST('NaN' AS DOUBLE) ELSE \(extreme) END"
-            return Term(restored, .double).plainly(type)
-        default:
-            if value.type == .boolean { value = value.plainly(.long) }
-            guard value.type.isFloating || value.type.scale != nil else {
-                throw FlinkRefusal(lacking: "\(name) of a \(value.type.name)")
-            }
-            let addend = read(value.plainly(value.type.scale.map { .decimal(precision: 38, scale: $0) } ?? .double))
-            let sum = Term("SUM(\(distinct)\(addend))", type)
-            guard name == "avg" || name == "mean" else { return sum }
-            return Term("(\(sum.plainly(.double)) / COUNT(\(distinct)\(addend)))", type)
-        }
     }
 }

@@ -11,30 +11,15 @@ internal import Text
 package struct FlinkInput: Sendable {
     /// What the latest records of a topic are like.
     package struct Sample: Sendable {
-        fileprivate var hasOnlyObjects = true, hasOnlySchemaIDs = true, hasOnlyTextKeys = true
-        /// How the records write each path, by the path in lower case.
-        fileprivate var spellings: [[String]: Set<[String]>] = [:]
+        fileprivate var hasValues = false, hasOnlySchemaIDs = true, hasOnlyTextKeys = true
 
         package init() {}
 
         package mutating func add(key: [UInt8]?, value: [UInt8]?) {
             if let key, key.first == 0 || String(validating: key, as: UTF8.self) == nil { hasOnlyTextKeys = false }
             guard let value else { return }
+            hasValues = true
             if value.first != 0 { hasOnlySchemaIDs = false }
-            guard let document = try? JSONValue(parsing: value), case .object = document else {
-                hasOnlyObjects = false
-                return
-            }
-            addNames(in: document, at: [])
-        }
-
-        private mutating func addNames(in value: JSONValue, at path: [String]) {
-            guard case .object(let members) = value, path.count < 10 else { return }
-            for member in members {
-                let inner = path + [member.name]
-                spellings[inner.map { $0.lowercased() }, default: []].insert(inner)
-                addNames(in: member.value, at: inner)
-            }
         }
     }
 
@@ -61,46 +46,51 @@ package struct FlinkInput: Sendable {
     )
         throws -> Steps.Scan
     {
-        let values = try values(readsText: fields.contains { $0.flatMap(OwnColumn.init) == .value })
+        let values = try values()
         if case .avro(let avro) = values, let obstacle = script.obstacle(to: avro) {
             throw FlinkRefusal("Flink cannot read \(topic), because \(obstacle)")
         }
-        var paths: [[String]] = []
-        func column(_ field: IcebergField, at parent: [String]) -> Column {
-            let path = parent + [ColumnName.field(of: field.name)]
+        let position = ["_partition", "_offset"].map { "CAST(\(Self.own($0)) AS STRING)" }
+            .joined(separator: " || '-' || ")
+        var json = JSONFields(topic: topic, position: Term("(\(position))", .text))
+        func column(_ field: IcebergField, among siblings: [IcebergField], at parent: [JSONFields.Name]) -> Column {
+            let path = parent + [name(of: field, among: siblings)]
             if case .structure(let inner) = field.type {
                 let named = inner.filter { members.contains($0.name.lowercased()) }
-                return .structure(named.map { ($0.name, column($0, at: path)) })
+                return .structure(named.map { ($0.name, column($0, among: inner, at: path)) })
             }
             do throws(FlinkRefusal) {
-                let term = try term(of: field, at: path, in: values)
-                paths.append(path)
-                return .term(term)
+                return .term(try term(of: field, at: path, in: values, or: &json))
             } catch {
                 return .unusable(error)
             }
         }
         let translated = fields.map { field -> Column in
             guard let field else { return .unusable(FlinkRefusal(lacking: "rowid")) }
-            return OwnColumn(field).map { metadata($0) } ?? column(field, at: [])
+            return OwnColumn(field).map { metadata($0) } ?? column(field, among: columns.fields, at: [])
         }
-        script.read(table, as: values, fields: paths, isUpsert: isCurrentState)
+        script.read(table, as: values, isUpsert: isCurrentState)
         var conditions = isCurrentState ? ["\(Self.own("_key")) IS NOT NULL"] : []
-        // The other formats skip tombstones themselves, as a derived topic does.
+        // The format for Avro skips tombstones itself, as a derived topic does.
         if case .text = values { conditions.append("`_value_bytes` IS NOT NULL") }
-        let key =
-            isCurrentState
-            ? "URL_ENCODE(TO_BASE64(\(Self.own("_key"))))"
-            : ["_partition", "_offset"].map { "CAST(\(Self.own($0)) AS STRING)" }.joined(separator: " || '-' || ")
+        let key = isCurrentState ? "URL_ENCODE(TO_BASE64(\(Self.own("_key"))))" : position
         return Steps.Scan(
-            table: table.sql(), columns: translated,
+            table: table.sql() + json.joins, columns: translated,
             condition: conditions.isEmpty ? nil : conditions.joined(separator: " AND "),
             key: key, isUpdating: isCurrentState)
     }
 
     private static func own(_ name: String) -> String { FlinkSettings.name(FlinkScript.ownPrefix + name) }
 
-    private func values(readsText: Bool) throws -> FlinkScript.Values {
+    /// An inferred column takes its field in any letter case, unless another column has a spelling of the same name.
+    private func name(of field: IcebergField, among siblings: [IcebergField]) -> JSONFields.Name {
+        let text = ColumnName.field(of: field.name)
+        let alike = siblings.filter { ColumnName.field(of: $0.name).lowercased() == text.lowercased() }
+        let spellings = Set(alike.filter { OwnColumn($0) == nil }.map { ColumnName.field(of: $0.name) })
+        return JSONFields.Name(text: text, ignoresCase: OwnColumn.infersColumns(columns) && spellings.count <= 1)
+    }
+
+    private func values() throws -> FlinkScript.Values {
         let isChangeStream = OwnColumn.key.field(in: columns)?.doc != nil
         guard !OwnColumn.hasConnectRows(columns), !isChangeStream || !isCurrentState,
             !isCurrentState || !columns.fields.contains(where: { $0.name == "__deleted" })
@@ -111,13 +101,13 @@ package struct FlinkInput: Sendable {
         }
         switch schema {
         case .avro(let avro) where sample.hasOnlySchemaIDs: return .avro(avro)
-        case nil where sample.hasOnlyObjects && !readsText: return .json
         case .json: return .text
-        case nil where sample.hasOnlyObjects || !sample.hasOnlySchemaIDs: return .text
+        case nil where !sample.hasValues || !sample.hasOnlySchemaIDs: return .text
         case .protobuf:
             throw FlinkRefusal(
-                "\(topic) has Protobuf, and Apache Flink has no format for Protobuf with a schema registry. Have its "
-                    + "producers write Avro or JSON, or use Kafka Streams")
+                "\(topic) has Protobuf, and Apache Flink has no format for Protobuf with a schema registry. Write "
+                    + "the job for Kafka Streams, whose settings you get from `myelin app create` with --program "
+                    + "kafka-streams, or have the producers write Avro or JSON")
         default:
             throw FlinkRefusal("the records of \(topic) do not all name a schema of its own subject, as Flink needs")
         }
@@ -135,14 +125,15 @@ package struct FlinkInput: Sendable {
         }
     }
 
-    private func term(of field: IcebergField, at path: [String], in values: FlinkScript.Values) throws(FlinkRefusal)
-        -> Term
-    {
+    private func term(
+        of field: IcebergField, at names: [JSONFields.Name], in values: FlinkScript.Values, or json: inout JSONFields
+    ) throws(FlinkRefusal) -> Term {
+        let path = names.map(\.text)
         let name = path.joined(separator: ".")
         let refusal = FlinkRefusal(lacking: "the field \(name) of \(topic), with the type that it has there,")
         guard let type = TermType(field.type) else { throw refusal }
-        let reference = path.map(FlinkSettings.name).joined(separator: ".")
         if case .avro(let avro) = values {
+            let reference = path.map(FlinkSettings.name).joined(separator: ".")
             switch (avro.flinkValue(at: path), type.isTime) {
             case (.plain(let stored), false) where stored == type.sql || stored == "INT" && type.sql == "BIGINT":
                 return Term(reference, type)
@@ -152,13 +143,8 @@ package struct FlinkInput: Sendable {
             default: throw refusal
             }
         }
-        // Myelin gives such fields one column, and Flink would find only one of them.
-        guard sample.spellings[path.map { $0.lowercased() }]?.count ?? 1 == 1 else {
-            throw FlinkRefusal("the records of \(topic) write \(name) in several letter cases, which Flink tells apart")
-        }
-        let text = if case .json = values { reference } else { FlinkScript.jsonText(at: path) }
-        guard let text else { throw FlinkRefusal(lacking: "the name of the field \(name) in \(topic)") }
-        return Term(text, .text).read(as: type, field: "\(name) of \(topic)", isDeclared: declaredTypes.declares(path))
+        return json.text(at: names)
+            .read(as: type, field: "\(name) of \(topic)", isDeclared: declaredTypes.declares(path))
     }
 }
 

@@ -44,7 +44,8 @@ package struct FlinkQuery {
         isUpdating = try steps.relation(plan.root, hasKey: false).isUpdating
         (steps, script, scanCount) = (blank, empty, 0)
         let result = try steps.relation(plan.root, hasKey: isUpdating)
-        guard result.columns.count == plan.names.count else { throw FlinkRefusal(lacking: "ORDER BY") }
+        guard result.columns.count == plan.names.count else { throw Steps.ordering }
+        if steps.needsMiniBatches { script.enableMiniBatches() }
 
         let values = try result.columns.map { try $0.term().outputValue() }
         let items = values.map { $0.plainly($0.type).description } + (isUpdating ? [Steps.key] : [])

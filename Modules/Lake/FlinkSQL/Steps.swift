@@ -30,13 +30,19 @@ struct Steps {
     /// A WITH that is used twice is translated twice, so a short query could have very many steps.
     private static let countMax = 200, byteCountMax = 1 << 20
     private static let missingOperators = [
-        "LOGICAL_ORDER_BY": "ORDER BY", "LOGICAL_LIMIT": "LIMIT", "LOGICAL_WINDOW": "a window function",
-        "LOGICAL_EXPRESSION_GET": "VALUES", "LOGICAL_DUMMY_SCAN": "a SELECT without FROM",
+        "LOGICAL_ORDER_BY": ordering, "LOGICAL_LIMIT": FlinkRefusal(lacking: "LIMIT", whenReading),
+        "LOGICAL_WINDOW": FlinkRefusal(lacking: "a window function", whenReading),
+        "LOGICAL_EXPRESSION_GET": FlinkRefusal(lacking: "VALUES"),
+        "LOGICAL_DUMMY_SCAN": FlinkRefusal(lacking: "a SELECT without FROM"),
     ]
+    private static let whenReading = "Put it into the query that reads the output"
+    static let ordering = FlinkRefusal(lacking: "ORDER BY", whenReading)
     private static let subquery = FlinkRefusal(
         lacking: "a subquery in an expression", "Write it as a JOIN, a SEMI JOIN or an ANTI JOIN")
 
     private(set) var texts: [String] = []
+    /// Whether an aggregate is too slow to compute its result for each record.
+    private(set) var needsMiniBatches = false
     private var commonTables: [Int: JSONValue] = [:]
     private let scan: (JSONValue) throws -> Scan
 
@@ -49,7 +55,11 @@ struct Steps {
         let key = hasKey ? Self.key : nil
         guard node.list("projection_map").isEmpty, node.list("grouping_sets").count <= 1,
             node.list("grouping_functions").isEmpty
-        else { throw FlinkRefusal(lacking: "ROLLUP, CUBE or GROUPING SETS") }
+        else {
+            throw FlinkRefusal(
+                lacking: "ROLLUP, CUBE or GROUPING SETS",
+                "Group by all the columns, and add them up in the query that reads the output")
+        }
         switch (kind, children.count) {
         case ("LOGICAL_GET", _):
             let scan = try scan(node)
@@ -83,8 +93,8 @@ struct Steps {
         case ("LOGICAL_CTE_REF", 0):
             return try relation(commonTables[node.integer("cte_index") ?? -1] ?? .null, hasKey: hasKey)
         default:
-            throw FlinkRefusal(
-                lacking: Self.missingOperators[kind] ?? kind.replacing("LOGICAL_", with: "").replacing("_", with: " "))
+            throw Self.missingOperators[kind]
+                ?? FlinkRefusal(lacking: kind.replacing("LOGICAL_", with: "").replacing("_", with: " "))
         }
     }
 
@@ -99,6 +109,8 @@ struct Steps {
 
     /// Flink's keys cannot be null, and groups can. So it groups by the key's text, and takes the values along.
     private mutating func aggregate(_ calls: [JSONValue], by groups: [Term], of input: Relation) throws -> Relation {
+        let looksBack = try calls.contains { try Expressions.looksBack($0, isUpdating: input.isUpdating) }
+        if calls.contains(where: Expressions.sortsGroup) { needsMiniBatches = true }
         var arguments = groups
         func read(_ term: Term) -> Term {
             arguments.append(term)
@@ -111,7 +123,9 @@ struct Steps {
         if groups.map(\.type) == [.text] {
             key = "CASE WHEN \(groups[0]) = '' THEN '%C0' ELSE \(key) END"
         }
-        let prepared = try add(arguments.map(Column.term), key: key, from: input.name)
+        // This step has the same names for the input's columns.
+        let source = looksBack ? try add(input.columns, key: key, from: input.name) : input
+        let prepared = try add(arguments.map(Column.term), key: looksBack ? Self.key : key, from: source.name)
         var result = try add(
             results.map(Column.term), key: Self.key, from: "\(prepared.name) GROUP BY \(Self.key)", isUpdating: true)
         result.hasTotal = groups.isEmpty

@@ -10,7 +10,8 @@ package struct FlinkRefusal: Error, Equatable, CustomStringConvertible {
 
     package init(_ description: String) { self.description = description }
 
-    init(lacking feature: String, _ remedy: String = "Leave it out, or write the query in Flink's own SQL") {
+    init(lacking feature: String, _ remedy: String = "Leave it out, or write the query in Flink's own SQL, for --query")
+    {
         description = "\(feature) has no translation with the same result in Flink. \(remedy)"
     }
 }

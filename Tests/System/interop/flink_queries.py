@@ -52,6 +52,13 @@ QUERIES = {
           min(name), max(sold), max(weight / weight), min(weight), bool_and(ok), bool_or(ok)
         FROM (FROM payments.items UNION ALL SELECT * REPLACE (qty * 2 AS qty, 'x' AS name, 1 AS weight) FROM payments.items)
         GROUP BY initial, 2, is_sale, price HAVING n > 1""",
+    "statistics": """
+        SELECT store, round(stddev(qty + 1e15), 3) AS far, round(stddev_pop(price), 6) AS spread, round(variance(weight), 6) AS variance,
+          var_pop(qty) FILTER (WHERE ok) AS one, arg_max(name, sold) AS latest, arg_min(price, name) AS first, max_by(ok, qty) AS known,
+          arg_min(due, weight) FILTER (WHERE qty > 0) AS due, arg_max(sold, weight / weight + weight) AS nan,
+          approx_quantile(qty, 1) AS top, approx_quantile(price, 0) AS bottom, approx_quantile(weight, 0.5) AS middle,
+          approx_quantile(seen, 0) AS earliest
+        FROM payments.items GROUP BY ALL""",
     "joins": """
         WITH sums AS (SELECT store, sum(qty) AS units FROM payments.items GROUP BY ALL)
         SELECT 'full' AS kind, store, region, units FROM sums FULL JOIN payments.stores_current ON id = store

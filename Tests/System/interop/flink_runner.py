@@ -19,7 +19,7 @@ def install(packages: Path) -> None:
 
 def compiled(packages: Path, folder: Path) -> str:
     """Puts the class FlinkRunner into `folder`, and returns the class path for a JVM that starts there."""
-    patterns = ["flink/pyflink/lib/*.jar", "connector/pyflink/lib/*kafka*.jar", "connector/pyflink/lib/jackson-*.jar"]
+    patterns = ["flink/pyflink/lib/*.jar", "connector/pyflink/lib/*kafka*.jar", "connector/pyflink/lib/jackson-*.jar", "avro/*.jar"]
     classes = ":".join([".", *(str(jar) for pattern in patterns for jar in sorted(packages.glob(pattern)))])
     subprocess.run(["javac", "-proc:none", "-cp", classes, "-d", folder, Path(__file__).with_name("FlinkRunner.java")], check=True)
     return classes

@@ -16,6 +16,15 @@ PARCEL = {"type": "record", "name": "Parcel", "doc": "It's on its way;", "fields
     {"name": "price", "type": ["null", {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}]},
     {"name": "stops", "type": {"type": "array", "items": {"type": "record", "name": "Stop", "fields": [
         {"name": "notes", "type": {"type": "map", "values": "int"}}]}}}]}
+SHIPMENT: dict[str, Any] = {"type": "record", "name": "Shipment", "fields": [
+    {"name": "id", "type": "int"}, {"name": "weight", "type": "double"}, {"name": "ok", "type": "boolean"},
+    {"name": "kind", "type": {"type": "enum", "name": "Kind", "symbols": ["LETTER", "BOX"]}},
+    {"name": "price", "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}},
+    {"name": "due", "type": {"type": "int", "logicalType": "date"}},
+    {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}},
+    {"name": "seen", "type": {"type": "long", "logicalType": "timestamp-millis"}},
+    {"name": "to", "type": ["null", {"type": "record", "name": "Place", "fields": [{"name": "town", "type": "string"}]}]},
+    {"name": "note", "type": ["null", "string"], "default": None}]}
 
 
 def register(account: Account, topic: str, schema: dict[str, Any]) -> int:

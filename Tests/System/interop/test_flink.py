@@ -83,9 +83,9 @@ def test_a_query_for_myelin_gets_its_tables_its_output_and_its_application(porta
     produce(portal.node.bootstrap, payments, [json.dumps({"id": 1, "total": 12.5}), "no JSON"])
     path, join = f"tenants/{shop.name}/flink/script", f"FROM {orders} o JOIN {payments} USING (id)"
     for name, query, policy, parts in [
-            ("paid", f"SELECT id, total / 2 AS half {join}", "delete", ["`half` DOUBLE", "INNER JOIN", "JSON_VALUE(`_value`, '$[''total'']')"]),
+            ("paid", f"SELECT id, total / 2 AS half {join}", "delete", ["`half` DOUBLE", "INNER JOIN", "JSON_VALUE(`$json`, '$[''total'']')"]),
             ("towns", f"SELECT o.shop.town, sum(total) AS total {join} GROUP BY ALL", "compact",
-             ["`shop` ROW<`town` STRING>", "`total` DECIMAL(38, 4)", "'upsert-kafka'", "PRIMARY KEY (`$key`)"])]:
+             ["'$[''shop''][''town'']'", "(?iu:town)", "`total` DECIMAL(38, 4)", "'upsert-kafka'", "PRIMARY KEY (`$key`)"])]:
         job = answered(shop.account.post(path, {"name": name, "query": query}))
         assert [part for part in parts if part not in job["text"]] == [] and "PASSWORD" not in job["text"] and not job["warnings"]
         topic = shop.get(f"topics/{job['topic']}")
@@ -98,14 +98,14 @@ def test_what_flink_would_answer_otherwise_is_refused_by_name_and_creates_nothin
     shop = Team(portal, "shop")
     orders = shop.topic("orders", maskedFields=["email"])
     latest, parcels = shop.topic("latest", settings={"cleanup.policy": "compact"}), shop.topic("parcels")
-    produce(portal.node.bootstrap, orders, [json.dumps({"id": 1, "tags": ["a"], "email": "ann@example.com", "Town": "Rome"}), '{"town": "Oslo"}'])
+    produce(portal.node.bootstrap, orders, [json.dumps({"id": 1, "tags": ["a"], "email": "ann@example.com"})])
     proto = {"schema": 'syntax = "proto3"; message Parcel { int64 id = 1; }', "format": "PROTOBUF"}
     answered(shop.account.post(f"topics/{parcels}/schemas/value/versions", proto), 201)
     for query, cause in {
             f"SELECT median(id) FROM {orders}": "median", f"SELECT reverse(id::VARCHAR) FROM {orders}": "reverse",
-            f"SELECT id FROM {orders} ORDER BY id": "ORDER BY", f"SELECT tags FROM {orders}": "the field tags",
+            f"SELECT id FROM {orders} ORDER BY id": "reads the output", f"SELECT tags FROM {orders}": "the field tags",
             f"SELECT id, now() FROM {orders}": "now", f"SELECT email AS e FROM {orders}": "email",
-            f"SELECT _value FROM {orders}": "_value", f"SELECT town FROM {orders}": "letter cases",
+            f"SELECT _value FROM {orders}": "_value", f"SELECT stddev(b.id) FROM {orders} a LEFT JOIN {orders} b USING (id)": "sum(x * x)",
             f"SELECT id FROM {orders} WHERE id IN (SELECT id FROM {orders})": "SEMI JOIN", f"SELECT count(*) FROM {latest}": "_current",
             f"SELECT id FROM {parcels}": "Protobuf", None: "no derived topic"}.items():
         assert cause in problem(shop.account.post(f"tenants/{shop.name}/flink/script", {"name": "job", "query": query}), 422)["detail"]

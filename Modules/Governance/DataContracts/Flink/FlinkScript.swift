@@ -27,9 +27,7 @@ public struct FlinkScript: Sendable {
 
     /// How a table gets the values of its records.
     package enum Values: Sendable {
-        /// Each field as its text, because Flink's format would read 19.5 as the integer 19.
-        case json
-        /// `_value_bytes` and `_value`, for JSON behind a schema id, and for values that are not all JSON objects.
+        /// `_value_bytes` and `_value`, for JSON with or without a schema id.
         case text
         case avro(AvroSchema)
     }
@@ -85,23 +83,10 @@ public struct FlinkScript: Sendable {
 
     /// Declares a table whose own columns have `ownPrefix`. Avro must have no `obstacle`.
     ///
-    /// - Parameters:
-    ///   - fields: The paths to read, if the values are `json`.
-    ///   - isUpsert: Whether a record replaces the row of its key.
-    package mutating func read(_ table: Table, as values: Values, fields: [[String]], isUpsert: Bool) {
-        func textColumns(_ paths: [[String]]) -> [String] {
-            Dictionary(grouping: paths) { $0[0] }.sorted { $0.key < $1.key }.map { name, paths in
-                let inner = textColumns(paths.filter { $0.count > 1 }.map { Array($0.dropFirst()) })
-                return
-                    "\(FlinkSettings.name(name)) \(inner.isEmpty ? "STRING" : "ROW<\(inner.joined(separator: ", "))>")"
-            }
-        }
+    /// - Parameter isUpsert: Whether a record replaces the row of its key.
+    package mutating func read(_ table: Table, as values: Values, isUpsert: Bool) {
         var (columns, format) = (["`_value_bytes` BYTES", Self.jsonText], ["value.format": "raw"])
-        switch values {
-        case .text: break
-        // The format needs a column.
-        case .json: (columns, format) = (textColumns(fields.isEmpty ? [["$none"]] : fields), ["value.format": "json"])
-        case .avro(let written):
+        if case .avro(let written) = values {
             let avro = written.withOptionalNestedFields
             (columns, format) = (FlinkAvroColumns.columns(of: avro) ?? [], avroFormat(avro))
         }
@@ -113,6 +98,13 @@ public struct FlinkScript: Sendable {
         let hasColumns = FlinkAvroColumns.columns(of: avro.withOptionalNestedFields) != nil
         return settings.proof.registryObstacle
             ?? (hasColumns ? nil : "its schema has a type that Flink lacks, such as a union")
+    }
+
+    /// Lets each aggregate compute its result once for many records.
+    package mutating func enableMiniBatches() {
+        statements += [("enabled", "true"), ("allow-latency", "5 s"), ("size", "20000")].map {
+            "SET 'table.exec.mini-batch.\($0)' = '\($1)'"
+        }
     }
 
     /// Ends the script with a query whose rows go to a topic as JSON.
@@ -224,20 +216,32 @@ public struct FlinkScript: Sendable {
         statements.append("CREATE VIEW \(table.sql()) AS SELECT\n  \(list)\nFROM \(table.sql(suffix: suffix))")
     }
 
-    /// The text of a field in `_value`; nil for a name that a JSON path would have to escape.
-    package static func jsonText(at path: [String]) -> String? {
-        let isPlain = path.joined().unicodeScalars.allSatisfy {
-            $0.properties.isAlphabetic || "0123456789_-. ".unicodeScalars.contains($0)
+    /// A JSON path as a literal.
+    package static func jsonPath(_ path: [String]) -> String {
+        let steps = path.map { name in
+            name.utf16.map { unit -> String in
+                let plain = Unicode.Scalar(unit).flatMap { scalar in
+                    scalar.properties.isAlphabetic || "0123456789_-. ".unicodeScalars.contains(scalar) ? scalar : nil
+                }
+                return plain.map(String.init) ?? "\\u" + String(0x10000 + Int(unit), radix: 16).dropFirst()
+            }
         }
-        guard isPlain, !path.contains("") else { return nil }
-        let arguments = "(`_value`, \(FlinkSettings.literal("$" + path.map { "['\($0)']" }.joined())))"
+        return FlinkSettings.literal("$" + steps.map { "['\($0.joined())']" }.joined())
+    }
+
+    /// The text of a field in an expression that gives JSON.
+    package static func jsonText(at path: [String], in document: String) -> String {
+        let arguments = "(\(document), \(jsonPath(path)))"
         // Each of the two functions gives null for the values of the other.
         return "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
     }
 
     /// A field without a column is still in `_value`.
     private static func jsonColumn(_ field: FieldTree) -> String? {
-        guard let text = jsonText(at: [field.name]), !ownColumns.contains(field.name) else { return nil }
+        guard !field.name.isEmpty, !ownColumns.contains(field.name),
+            !field.name.unicodeScalars.contains(where: { $0.value < 0x20 })
+        else { return nil }
+        let text = jsonText(at: [field.name], in: "`_value`")
         let value =
             switch field.kind {
             // Flink would cast 19.5 to 19. With a comma in place of the point, the job fails instead.
