@@ -162,7 +162,7 @@ package final class SelfService: Sendable {
             sqlService: sql)
         flinkJobs = FlinkJobService(
             context: context, applicationService: applications, planner: planner, recordService: records,
-            sqlService: sql, topicService: topics)
+            topicService: topics)
         derived = DerivedService(
             context: context, planner: planner, schemaService: schemas, tenantService: tenants, usageService: usage)
         termsChanges = TermsChangeService(

@@ -130,7 +130,7 @@ def test_one_apply_makes_a_chain_and_its_product(portal: Portal, tmp_path: Path)
     until(lambda: "unmatchedMaskedFields" not in team.get(output))
     assert tool("plan", "-f", "-", input=file) == "nothing to do\n"
     assert tool("plan", "--undeclared", "-f", "-", input=tool("export")) == "nothing to do\n"
-    assert "Flink" in tool("plan", "-f", "-", input=file.replace("id > 100", "id > 100 LIMIT 1"), status=1)
+    assert "reads the output" in tool("plan", "-f", "-", input=file.replace("id > 100", "id > 100 LIMIT 1"), status=1)
     assert "1 change made" in tool("apply", "-f", "-", input=file.replace("id > 100", "id > 200"))
     assert "id > 200" in team.get(f"tenants/{team.name}/derived-topics/largest")["query"]
 

@@ -134,7 +134,11 @@ def test_it_reads_by_its_teams_grant_and_stops_without_it(portal: Portal, shop: 
 @pytest.mark.long
 def test_a_refused_query_leaves_nothing_behind(shop: Team) -> None:
     topic = counter(shop).topic
-    assert "Flink" in refusal(shop, f"SELECT count(DISTINCT id) AS n FROM {topic}", 409)
+    assert f"myelin flink script {shop.name}." in refusal(shop, f"SELECT count(DISTINCT id) AS n FROM {topic}", 409)
+    # These have no script, so their refusals offer none.
+    for query in ("SELECT id FROM {} ORDER BY id", "SELECT rank() OVER (ORDER BY id) AS n FROM {}", "SELECT median(id) AS n FROM {}",
+                  "SELECT id, count(*) AS n FROM {} GROUP BY ROLLUP (id)", "SELECT reverse(id::VARCHAR) AS r FROM {0} JOIN {0} b USING (id)"):
+        assert "myelin flink" not in refusal(shop, query.format(topic), 409)
     assert "nowhere" in refusal(shop, f"SELECT id FROM {topic}", 422, key="nowhere")
     assert "single value" in refusal(shop, f"SELECT [id] AS ids FROM {topic}", 422, key="ids")
     assert "VARCHAR" in refusal(shop, f"SELECT id > 1 AS large FROM {topic}", 422, key="large")

@@ -13,7 +13,7 @@ public enum DerivedRefusal: Error, Equatable, CustomStringConvertible {
         switch self {
         case .needsState(let feature):
             "a derived topic cannot keep the result current, because the query has \(feature.rawValue). "
-                + "\(feature.remedy.map { "\($0), or run" } ?? "Run") it in Flink: `myelin flink script TEAM.NAME 'QUERY'`"
+                + feature.remedy
         case .invalid(let cause): cause
         case .unavailable(let fault): fault.description
         }
@@ -46,8 +46,8 @@ public enum StatefulFeature: String, Sendable {
     case distinctAggregate = "an aggregate with DISTINCT, which has to keep every value"
     case groupingSets = "ROLLUP, CUBE or GROUPING SETS"
 
-    /// How the author can stay with a derived topic.
-    var remedy: String? {
+    /// How the author gets the result without a stream processor. The portal adds a Flink script if the query has one.
+    var remedy: String {
         switch self {
         case .aggregate:
             "Use \(AggregateSplit.mainFunctions.joined(separator: ", ")) in the outermost SELECT, and filter by HAVING"
@@ -58,7 +58,8 @@ public enum StatefulFeature: String, Sendable {
         case .distinctAggregate: "Use approx_count_distinct"
         case .setOperation: "Only UNION ALL of topics can stand below a GROUP BY. Rewrite it so"
         case .groupingSets: "Group by all the columns, and add them up in the query that reads the output"
-        case .sample, .twoStreams, .selfJoin, .outerJoin, .positionalJoin, .subquery: nil
+        case .sample, .twoStreams, .selfJoin, .outerJoin, .positionalJoin, .subquery:
+            "Run the query with `myelin sql` whenever you need its result"
         }
     }
 }

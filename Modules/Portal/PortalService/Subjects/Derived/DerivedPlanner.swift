@@ -67,6 +67,8 @@ struct DerivedPlanner: SubjectService {
             let slot = try await sqlService.slot(in: request.cluster, for: request.account)
             defer { slot.release() }
             return try await use(bind(request, during: slot), slot)
+        } catch DerivedRefusal.needsState(let feature) {
+            throw await FlinkPlanner(planner: self).refusal(of: feature, for: request)
         } catch {
             throw refusal(for: error, in: request.cluster)
         }
@@ -260,7 +262,7 @@ struct DerivedPlanner: SubjectService {
     }
 
     /// - Parameter place: Among the query's inputs.
-    private func input(_ named: NamedSource, at place: Int, isAggregated: Bool, for request: Request) async throws
+    func input(_ named: NamedSource, at place: Int, isAggregated: Bool, for request: Request) async throws
         -> BoundInput
     {
         let topic = named.topic
@@ -304,13 +306,12 @@ struct DerivedPlanner: SubjectService {
         }
     }
 
-    private func refusal(for error: any Error, in cluster: ClusterEnvironment) -> any Error {
+    func refusal(for error: any Error, in cluster: ClusterEnvironment) -> any Error {
         switch error {
         case let fault as DuckDBFault, DerivedRefusal.unavailable(let fault), DerivationFault.duckDB(let fault):
             sqlService.refusal(for: fault, in: cluster)
         // A lookup may wait for its worker, and clients repeat a request after a 503.
         case TenancyRefusal.conflict(.busy, let cause): ClusterTrouble.unable(environment: cluster.name, because: cause)
-        case DerivedRefusal.needsState: TenancyRefusal.conflict(.needsState, "\(error)")
         case let fault as DerivationFault where fault.mayPass:
             ClusterTrouble.unable(environment: cluster.name, because: "\(fault)")
         case is DerivedRefusal, is DerivationFault:

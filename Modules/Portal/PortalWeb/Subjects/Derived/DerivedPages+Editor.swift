@@ -52,7 +52,8 @@ extension DerivedPages {
                 let script = href(FlinkPath.translation(of: team), in: editor.environment)
                     .with("name", editor.earlier?.name ?? visit.values.filled("name"))
                     .with("query", query.utf8.count <= Self.linkedByteCountMax ? query : nil)
-                editor.advice = Callout(Words.sentence(reason), .warning, link: PageLink("Get a Flink script", script))
+                let link = reason.contains("myelin flink script") ? PageLink("Get a Flink script", script) : nil
+                editor.advice = Callout(Words.sentence(reason), .warning, link: link)
             case .conflict(.needsConfirmation, _) where editor.earlier?.aggregate != nil:
                 editor.form.groups[0].fields.append(DerivedPanels.lossField)
                 editor.form.note(refusal)
