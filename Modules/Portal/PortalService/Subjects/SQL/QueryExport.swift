@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import PortalAPI
 internal import RecordSearch
 
 /// All rows of a query that has ended, ready to be sent as CSV.
 package struct QueryExport: Sendable {
     let rows: QueryRows
     let mixed: ResultCSV.MixedColumns
+    package let tables: [QueryAnswer.Source]
 
     /// Passes the file to `send` in parts. If it throws, the caller has to break off its transfer.
     package func write(to send: ([UInt8]) async throws -> Void) async throws {

@@ -54,7 +54,7 @@ extension SQLService {
         async throws -> QueryExport
     {
         let outcome = try await runAudited(query, in: environment, as: .export, for: account, from: host)
-        return QueryExport(rows: try rows(of: outcome), mixed: outcome.mixed)
+        return QueryExport(rows: try rows(of: outcome), mixed: outcome.mixed, tables: outcome.answer.tables)
     }
 
     /// The names and types of a query's columns. It needs the rights of `rows`, but runs and bills nothing.

@@ -44,5 +44,9 @@ extension CSVFile {
             try await writer.finish(nil)
         }
         self.init(name: "query.csv", body: body)
+        let byHeader = Dictionary(grouping: export.tables) {
+            $0.isCurrentState == true ? SQLEndpoints.statesHeader : SQLEndpoints.topicsHeader
+        }
+        headers = byHeader.mapValues { $0.map(\.topic).joined(separator: ",") }
     }
 }

@@ -50,12 +50,12 @@ struct SQLCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let query = NewQuery(query: try source.text(in: context), limit: max)
-        guard format != .csv else {
-            // A CSV file does not name the topics of its query.
-            if createTable { _ = try await report(on: NewQuery(query: query.query, limit: 1), at: portal, in: context) }
-            return try await export(query, from: portal, in: context)
+        guard format != .csv else { return try await export(query, from: portal, in: context) }
+        let report = try QueryReport(try await answer(query, at: portal, in: context).body)
+        for table in report.answer.tables {
+            try await maybeCreateTable(
+                of: table.topic, withState: table.isCurrentState == true, at: portal, in: context)
         }
-        let report = try await report(on: query, at: portal, in: context)
         try context.show(report, as: common.output)
         for line in (report.answer.warnings ?? []).asWarnings { context.console.tell(line) }
         guard report.answer.isCut else { return }
@@ -65,17 +65,6 @@ struct SQLCommand: ParsableCommand, PortalCommand {
                 advice: ["Export all rows with --format csv, or accept the first ones with LIMIT or --max."])
         }
         context.console.tell(Self.cutOff)
-    }
-
-    private func report(on query: NewQuery, at portal: PortalSession, in context: CommandEnvironment) async throws
-        -> QueryReport
-    {
-        let report = try QueryReport(try await answer(query, at: portal, in: context).body)
-        for table in report.answer.tables {
-            try await maybeCreateTable(
-                of: table.topic, withState: table.isCurrentState == true, at: portal, in: context)
-        }
-        return report
     }
 
     /// Returns whether `--create-table` has created a table or a current state.
@@ -106,6 +95,11 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         } catch let failure as Failure where hasBegun.load(ordering: .relaxed) {
             context.console.tell("the export has broken off, so the output lacks rows")
             throw failure
+        }
+        for (header, isState) in [(SQLEndpoints.topicsHeader, false), (SQLEndpoints.statesHeader, true)] {
+            for topic in response.headers[header.lowercased()]?.split(separator: ",") ?? [] {
+                try await maybeCreateTable(of: String(topic), withState: isState, at: portal, in: context)
+            }
         }
         // A portal of 0.6.0 cuts an export off, and says so only in the file's name.
         if max == nil, response.headers["content-disposition"]?.contains("incomplete") == true {
