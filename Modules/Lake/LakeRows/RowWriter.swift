@@ -93,7 +93,7 @@ package final class RowWriter {
     package func declare(_ types: DeclaredTypes) { plans.declare(types) }
 
     /// Names the tags and suspected renamings that it does not learn. Call it before anything else.
-    package func withdraw(_ masks: [String]) { plans.masks.withdraw(masks) }
+    package func withdraw(_ masks: [String]) { plans.withdraw(masks) }
 
     /// All lines fit it that were written since `wideningCount` last rose.
     package var schema: IcebergSchema { plans.columns.schema }

@@ -118,30 +118,22 @@ final class TailReader {
     }
 
     private func snapshot(of source: TailSource, at look: TopicLook) -> TailRows {
-        let schema =
-            (buffer.recordCount > 0 ? nil : basis.committed) ?? writer?.rows.schema ?? IcebergSchema(fields: [])
+        guard let writer else { preconditionFailure("a tail has been read without a writer") }
+        let schema = (buffer.recordCount > 0 ? nil : basis.committed) ?? writer.rows.schema
         if columns?.schema != schema {
             let table = source.table?.committed.flatMap { $0.recordCount > 0 ? $0 : nil }
             let fills = table.map { table in
                 basis.rules.infers
                     ? !OwnColumn.infersColumns(table.metadata.schema)
-                    : writer?.rows.bringsFirstColumns(to: table) == true
+                    : writer.rows.bringsFirstColumns(to: table)
             }
             columns = CombinedColumns(schema, after: table?.metadata.schema, fillsNewColumns: fills == true)
         }
         return TailRows(
             columns: columns ?? CombinedColumns(schema), edition: edition, since: since, ends: positions.map(\.offset),
-            link: look.link, schemaWatch: schemaWatch(of: source, at: look),
+            link: look.link, schemaWatch: SchemaWatch(of: writer.schemaBasis, at: look.registry?.end, source.brokers),
             files: buffer.files.map(\.content), openLines: buffer.openLines(), recordCount: buffer.recordCount,
             errorCount: buffer.errorCount, byteCount: buffer.readByteCount, starts: starts, rowTimes: buffer.rowTimes)
-    }
-
-    private func schemaWatch(of source: TailSource, at look: TopicLook) -> SchemaWatch {
-        let (masks, rules, edition) = (basis.masks, basis.rules, edition)
-        let (learned, used) = (writer?.rows.learnedMasks ?? [], writer?.rows.usedSchemas ?? [])
-        return SchemaWatch(source, at: look.registry?.end) {
-            TailWriter(source, masks: masks, learned: learned, using: used, rules: rules, edition: edition)
-        }
     }
 
     private func rewind() {

@@ -24,26 +24,30 @@ final class TailWriter {
 
     let rows: RowWriter
     private(set) var edition: TailEdition
-    let masks: [String]
+    private let masks: [String]
     private let topic: String
     private let masking: TopicMasking
     private var rules: RowRules
     private var mark: TopicLook.RegistryMark?
-    /// The versions of the topic's own subject, by which a new table chooses its columns; nil before the first look.
-    private var versions: [String]?
+    /// As of the last `prepare`; nil before the first.
+    private var preparedRegistry: RegistryImage?
     /// Those under which all lines were written.
     private var learnedMasks: Set<String> = []
 
-    init(
-        _ source: TailSource, masks: [String], learned: [String], using schemas: Set<UsedSchema> = [],
-        rules: RowRules, edition: TailEdition
-    ) {
+    init(_ source: TailSource, masks: [String], learned: [String], rules: RowRules, edition: TailEdition) {
         topic = source.topic.name
         (self.masks, self.rules, self.edition) = (masks, rules, edition)
         masking = TopicMasking(of: topic, source.brokers.registry)
         rows = RowWriter(
             of: topic, continuing: source.table?.committed, source.table?.entry.head, masks: masks, learned: learned)
-        rows.usedSchemas?.formUnion(schemas)
+    }
+
+    /// That of the lines so far. Call `prepare` first.
+    var schemaBasis: SchemaBasis {
+        guard let preparedRegistry else { preconditionFailure("the tail of \(topic) has not read its schemas") }
+        // Dead letters are also masked by the subjects of their origins.
+        let isListed = edition.letterMasks.isEmpty && rows.usedSchemas?.count ?? .max < UsedSchema.countMax
+        return SchemaBasis(topic: topic, registry: preparedRegistry, used: isListed ? rows.usedSchemas : nil)
     }
 
     /// Reads the registry if it has changed.
@@ -51,20 +55,20 @@ final class TailWriter {
         guard mark == nil || mark != newMark else { return }
         try await askRegistry(masking.refresh)
         let registry = masking.registry ?? RegistryImage()
-        let subject = SubjectName(RecordPart.value.subject(of: topic).rawValue, in: rules.home.context ?? .default)
-        let own = registry.versions(of: registry.resolvingAlias(subject))
-        let present = own.map { "\($0.guid)" }
-        guard versions ?? present == present else { throw Outdated() }
-        if versions == nil {
+        let isFirst = preparedRegistry == nil
+        guard isFirst || schemaBasis.holds(in: registry) else { throw Outdated() }
+        if isFirst {
+            let subject = SubjectName(RecordPart.value.subject(of: topic).rawValue, in: rules.home.context ?? .default)
+            let own = registry.versions(of: registry.resolvingAlias(subject))
             // As when a person creates the table with its defaults.
             let hasSchema = !own.isEmpty || registry.associations(ofTopic: topic).contains { $0.part == .value }
             if source.table == nil { rules.infers = !hasSchema }
             rows.follow(rules)
         }
-        try await following(source, hasLines: versions != nil) {
+        try await following(source, hasLines: !isFirst) {
             try await rows.prepare(masking) { try await askRegistry(masking.resolve) }
         }
-        (versions, mark) = (present, newMark)
+        (preparedRegistry, mark) = (registry, newMark)
     }
 
     /// The lines of the first records of `batches`, with the masks of their dead letters.
@@ -131,11 +135,11 @@ final class TailWriter {
         learnedMasks = learned
         return value
     }
+}
 
-    private func askRegistry(_ question: () async throws -> Void) async throws {
-        do { try await question() } catch {
-            try Task.checkCancellation()
-            throw TailRefusal.unreadable("its schemas cannot be read from the registry")
-        }
+func askRegistry<Value>(_ question: () async throws -> Value) async throws -> Value {
+    do { return try await question() } catch {
+        try Task.checkCancellation()
+        throw TailRefusal.unreadable("its schemas cannot be read from the registry")
     }
 }

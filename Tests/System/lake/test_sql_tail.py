@@ -111,7 +111,7 @@ def test_a_quiet_period_of_a_long_topic_has_the_latest_columns_and_the_tool_crea
     myelin = Tool(portal, team.account, tmp_path)
     assert f"the query reads {topic}" in myelin("sql", f"FROM {topic}", status=1)
     assert myelin.json("sql", "--create-table", f"SELECT sum(n) FROM {topic}")["rows"] == [[count]]
-    assert myelin.json("sql", "--create-table", f"SELECT count(*) FROM {topic}_current")["rows"] == [[1]]
+    assert myelin("sql", "--create-table", "--format", "csv", f"SELECT count(*) FROM {topic}_current").split()[1:] == ["1"]
     assert team.get(f"topics/{topic}/table")["current"]
 
 
@@ -157,27 +157,78 @@ def test_an_open_cursor_ends_with_a_mask_that_was_set_in_the_cluster(portal):
         cursor.close()
 
 
-def test_a_tag_under_another_subject_ends_a_cursor_and_a_kept_tail_but_another_schema_does_not(portal):
+def person(team, email):
+    """A schema whose field `email` has these further members."""
+    schema = json.loads(record(f"Person{team.name}", "name", "email"))
+    schema["fields"][1] |= email
+    return json.dumps(schema)
+
+
+@pytest.mark.parametrize(("change", "is_own"), [("tag", False), ("alias", False), ("alias", True)])
+def test_a_schema_that_masks_a_field_ends_a_cursor_and_a_kept_tail_but_that_of_another_topic_does_not(portal, change, is_own):
     team, registry = Team(portal, "shop"), Registry(portal.node.registry)
-    topic, subject = team.topic("people"), f"org.example.Person{team.name}"
-    number = registry.register(subject, record(f"Person{team.name}", "name", "email"))
+    topic, column = team.topic("people"), {"tag": "email", "alias": "mail"}[change]
+    subject = topic + "-value" if is_own else f"org.example.Person{team.name}"
+    masks = ["email?"] if change == "alias" else []
+    answered(team.account.call("PATCH", f"topics/{topic}", {"maskedFields": masks}))
+    number = registry.register(subject, record(f"Person{team.name}", "name", column))
     produce(portal.node.bootstrap, topic, 3 * [f"\0\0\0\0{chr(number)}\6ann\10ann@"])
-    schema = json.loads(record(f"Person{team.name}", "name", "email", "city"))
     with connect(portal, team) as connection:
-        cursor = connection.cursor("people").execute(f"SELECT email FROM {topic}")
+        cursor = connection.cursor("people").execute(f"SELECT {column} FROM {topic}")
         assert cursor.fetchone() == ("ann@",)
-        registry.register(subject, json.dumps(schema))
+        registry.register(f"{team.name}.other-value", record(f"Other{team.name}", "name"))
         # The portal asks the cluster once a reader has paused.
         time.sleep(briefly(0.05))
         assert cursor.fetchone() == ("ann@",)
-        schema["fields"][1]["confluent:tags"] = ["PII"]
-        registry.register(subject, json.dumps(schema))
-        assert "ann@" not in str(rows(team, f"FROM {topic}"))
+        registry.register(subject, person(team, {"aliases": ["mail"]} if masks else {"confluent:tags": ["PII"]}))
         time.sleep(briefly(0.05))
         with pytest.raises(psycopg.Error, match="mask"):
             cursor.fetchone()
         cursor.close()
-    assert team.get(f"topics/{topic}")["maskedFields"] == []
+    assert "ann@" not in str(rows(team, f"FROM {topic}"))
+
+
+def table_with_an_alias(portal, **options):
+    """Its column `mail` is `email` in a later version under another subject. The topic gets no further record."""
+    team, registry = Team(portal, "shop"), Registry(portal.node.registry)
+    topic, subject = team.topic("people"), f"org.example.Person{team.name}"
+    number = registry.register(subject, record(f"Person{team.name}", "name", "mail"))
+    registry.register(subject, person(team, {"aliases": ["mail"]}))
+    produce(portal.node.bootstrap, topic, [f"\0\0\0\0{chr(number)}\6ann\10ann@"], key="a")
+    table = Table(team.account, topic, **options)
+    table.until(state="current", records=1)
+    return team, topic, table
+
+
+def expect_mask_by_alias(team, topic, table):
+    answered(team.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email?"]}))
+    table.until(state="current")
+    assert table.load().scan().to_arrow().column_names[:2] == ["name", "_partition"]
+    assert rows(team, f"SELECT name FROM {topic}") == [["ann"]]
+
+
+def test_a_new_mask_takes_the_column_of_an_alias_under_another_subject(portal):
+    expect_mask_by_alias(*table_with_an_alias(portal))
+
+
+@pytest.mark.long
+def test_schemas_mask_a_table_that_has_not_listed_them_and_a_state_that_no_worker_keeps():
+    with ExitStack() as stack:
+        portal = stack.enter_context(closing(Portal(**PORTAL_SETTINGS, **{"myelin.lake.concurrency": 0})))
+        worker = stack.enter_context(closing(Worker(portal.node, PROMPT))).start()
+        team, topic, table = table_with_an_alias(portal, current=True)
+        worker.kill()
+        for file in table.folder().rglob("*.metadata.json"):
+            file.write_text(file.read_text().replace("myelin.used-schemas", "myelin.unknown-data"))
+        worker.start()
+        expect_mask_by_alias(team, topic, table)
+
+        table.until_served()
+        worker.kill()
+        schema = json.loads(person(team, {"aliases": ["mail"]}))
+        schema["fields"][0]["confluent:tags"] = ["PII"]
+        Registry(portal.node.registry).register(f"org.example.Person{team.name}", json.dumps(schema))
+        assert "new mask" in sql(team.account, f"FROM {topic}_current", 409)["detail"]
 
 
 @pytest.mark.parametrize("suffix", ["-value", ".Person"])

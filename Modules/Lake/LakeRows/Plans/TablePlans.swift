@@ -57,7 +57,11 @@ final class TablePlans {
     }
     var keepsMaskedColumns = false
     /// See `RowWriter.usedSchemas`.
-    var usedSchemas: Set<UsedSchema>?
+    var usedSchemas: Set<UsedSchema>? {
+        didSet { if needsAllSchemas, usedSchemas?.count ?? 0 >= UsedSchema.countMax { masks.learn(["*"]) } }
+    }
+    /// Whether the topic has masks, which an alias beside any schema of its records may extend.
+    private var needsAllSchemas: Bool
     var connectSchemas = ConnectSchemaCache()
 
     init(_ columns: TableColumns, topic: String, maskedFields: [String], learnedMasks: [String]) {
@@ -65,8 +69,15 @@ final class TablePlans {
         self.topic = topic
         masks = MaskedTopic(topic, fields: maskedFields, learnedMasks: learnedMasks)
         payloadMasks = PayloadMasks(among: maskedFields)
+        needsAllSchemas = !maskedFields.isEmpty
         guard let note = columns.note(on: .value) else { return }
         masks.learn(payloadMasks.hasBareName && note == OwnColumn.connectNote ? ["*"] : payloadMasks.inner)
+    }
+
+    /// See `RowWriter.withdraw`.
+    func withdraw(_ withdrawn: [String]) {
+        masks.withdraw(withdrawn)
+        if withdrawn.contains("*") { needsAllSchemas = false }
     }
 
     /// Gives columns also to the fields that schemas tag. Call it before anything else.

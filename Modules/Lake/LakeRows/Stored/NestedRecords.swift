@@ -32,14 +32,8 @@ final class NestedRecords {
         self.scope = scope
         self.registry = registry
         reader = MaskedTopic(topic, fields: [], learnedMasks: [])
-        var pending = subjects.map(registry.resolvingAlias)[...]
-        var seen: Set<SubjectName> = []
-        while let subject = pending.popFirst() {
-            guard seen.insert(subject).inserted else { continue }
-            let versions = registry.versions(of: subject, includingDeleted: true)
-            let compiled = versions.reversed().compactMap { source(tagged: .guid($0.guid)) }
-            family += compiled
-            pending += versions.flatMap(\.referencedKeys).map(\.subject)
+        family = registry.family(of: subjects.map(registry.resolvingAlias)).compactMap {
+            source(tagged: .guid($0.guid))
         }
     }
 

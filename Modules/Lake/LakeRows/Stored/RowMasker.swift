@@ -41,10 +41,12 @@ package final class RowMasker {
     /// - Parameters:
     ///   - appliedMasks: Those that the rows have already.
     ///   - subjects: Those that describe the values, besides the topic's own in the scope's context.
+    ///   - usedSchemas: See `RowWriter.usedSchemas`.
     package init(
         topic: String, maskedFields: [String], learnedMasks: [String], schema: IcebergSchema, in scope: SchemaScope,
         _ registry: RegistryImage, originHeaders: [String] = [], appliedMasks: [String] = [],
-        subjects: [SubjectName] = [], withdrawnMasks: [String] = [], showsKeys: Bool = false
+        subjects: [SubjectName] = [], usedSchemas: Set<UsedSchema>? = nil, withdrawnMasks: [String] = [],
+        showsKeys: Bool = false
     ) {
         self.originHeaders = originHeaders.map { SharedBytes($0) }
         let layout = RowLayout(schema)
@@ -55,6 +57,7 @@ package final class RowMasker {
         while true {
             let writer = RowWriter(topic: topic, maskedFields: maskedFields, learnedMasks: learned, schema: schema)
             writer.withdraw(withdrawnMasks)
+            writer.usedSchemas = usedSchemas
             defer { learned = writer.learnedMasks }
             do { try writer.prepare(in: scope, registry) } catch {
                 (schema, hidden, names) = (error.remaining, hidden.union(error.ids), names + error.names)

@@ -1,11 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Iceberg
+package import LakeRows
 package import Tenancy
 
 extension IcebergTable {
     package static let masksKey = "myelin.masked-fields", learnedMasksKey = "myelin.learned-masks"
     package static let usedSchemasKey = "myelin.used-schemas"
+    /// Among the used schemas, it stands for those of earlier rows.
+    private static let unlistedSchemas = "*"
+
+    package var usedSchemas: Set<UsedSchema> { Set(masks(under: Self.usedSchemasKey).compactMap(UsedSchema.init)) }
+
+    /// Whether it has rows from before it began to list their schemas.
+    package var hasUnlistedSchemas: Bool {
+        guard recordCount > 0 else { return false }
+        return summary[Self.usedSchemasKey] == nil || masks(under: Self.usedSchemasKey).contains(Self.unlistedSchemas)
+    }
+
+    /// The value under `usedSchemasKey`.
+    package static func text(listing schemas: Set<UsedSchema>, isComplete: Bool) -> String {
+        (schemas.map(\.description) + (isComplete ? [] : [unlistedSchemas])).sorted().joined(separator: "\n")
+    }
 
     /// The list under this key of the summary, which all rows obey.
     package func masks(under key: String) -> [String] { summary[key]?.split(separator: "\n").map(String.init) ?? [] }

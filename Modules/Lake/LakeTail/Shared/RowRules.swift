@@ -44,7 +44,7 @@ extension RowWriter {
             learnedMasks: (head?.learnedMasks(of: table, under: masks) ?? []) + learned,
             schema: table?.metadata.schema, lastColumnID: table?.metadata.lastColumnID ?? 0)
         withdraw(head?.custody.masking.withdrawnMasks ?? [])
-        usedSchemas = Set(table?.masks(under: IcebergTable.usedSchemasKey).compactMap(UsedSchema.init) ?? [])
+        usedSchemas = table?.usedSchemas ?? []
         watchedHeaders = DeadLetter.originHeaders.map { SharedBytes($0) }
     }
 

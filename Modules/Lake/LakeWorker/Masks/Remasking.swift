@@ -34,6 +34,13 @@ struct Remasking {
         if masker.hasNewMasks { masker.hasher = try await TableIdentity(round).hasherForMasks() }
         // Nothing is known of such a partition's records. The reading reports it, and tries again.
         guard round.topic.partitions.allSatisfy({ $0.error == nil }) else { return }
+        if !masks.isEmpty, table.hasUnlistedSchemas,
+            table.metadata.schema.fields.contains(where: { OwnColumn($0) == nil })
+        {
+            try await SchemaSurvey(round: round).run(on: table)
+            round.memory.survey.isUnfinished = true
+            return
+        }
         let changed = try await MaskSurvey(round: round, masker: masker).run(on: table)
         if !round.head.custody.lacksMasks, masker.hasNewMasks || !changed.isEmpty {
             try await round.write { $0.custody[owes: .masks] = true }
@@ -131,6 +138,7 @@ struct Remasking {
 
     private func finish(_ masker: TableMasker) async throws {
         forgetMemory()
+        round.memory.schemaSurvey = nil
         guard masker.hasNewMasks else { return try await round.write(head: conclude) }
         // The columns go last, because a key is compared with their values. No file has a value in them any more.
         let summary = [

@@ -131,7 +131,7 @@ extension TableRound {
             let masker = RowMasker(
                 topic: topic.name, maskedFields: masks, learnedMasks: learned, schema: table.metadata.schema,
                 in: view.scope, view.registry, originHeaders: DeadLetter.originHeaders,
-                appliedMasks: head.maskedFields, subjects: subjects(in: view.registry),
+                appliedMasks: head.maskedFields, subjects: subjects(in: view.registry), usedSchemas: table.usedSchemas,
                 withdrawnMasks: head.custody.masking.withdrawnMasks,
                 showsKeys: head.custody.masking.visibleKeys == .allowed)
             if !masking.hasQuestions { return masker }

@@ -104,7 +104,8 @@ struct Intake {
         return [
             IcebergTable.masksKey: round.head.maskedFields.joined(separator: "\n"),
             IcebergTable.learnedMasksKey: learned.joined(separator: "\n"),
-            IcebergTable.usedSchemasKey: (writer.usedSchemas ?? []).map(\.description).sorted().joined(separator: "\n"),
+            IcebergTable.usedSchemasKey: IcebergTable.text(
+                listing: writer.usedSchemas ?? [], isComplete: !base.hasUnlistedSchemas),
             Self.visibleKeysKey: "\(round.head.custody.masking.visibleKeys != nil)",
         ]
     }

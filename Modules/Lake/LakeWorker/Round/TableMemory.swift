@@ -28,6 +28,7 @@ final class TableMemory: @unchecked Sendable {
     var protection = ProtectionMemory()
     var divergence = Divergence.Memory()
     var survey = MaskSurvey.Memory()
+    var schemaSurvey: SchemaSurvey.Memory?
     var refill: Refill.Memory?
     var widening = Widening.Memory()
     var reading = ReadingMemory()

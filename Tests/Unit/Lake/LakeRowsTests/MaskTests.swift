@@ -113,6 +113,17 @@ struct MaskTests {
         #expect(masked?.names == ["mail"])
     }
 
+    @Test("masks hide all fields of a table that cannot list another schema", arguments: [[], ["email"]])
+    func tooManySchemas(masks: [String]) throws {
+        let table = Table()
+        try table.resume(masking: masks)
+        table.writer.usedSchemas = Set((2..<UsedSchema.countMax).compactMap { UsedSchema("value:\($0 + 9)") })
+        _ = try table.row(#"{"id":1}"#, table.register(.avro, avroRecord(["id": "int"]), under: "Sale"))
+        #expect(table.writer.learnedMasks == [])
+        table.writer.usedSchemas?.insert(try #require(UsedSchema("key:1")))
+        #expect(table.writer.learnedMasks == (masks.isEmpty ? [] : ["*"]))
+    }
+
     @Test(
         "a mask, tag, alias or suspected renaming that comes after a column stops the writer until the column is gone",
         arguments: laterChanges, [false, true])

@@ -73,6 +73,10 @@ struct QueriedTopic: Sendable {
         .unable(environment: cluster.name, because: "SQL does not get the records of '\(topic.name)': \(cause)")
     }
 
+    func awaitingRewrite(because cause: String) -> TenancyRefusal {
+        .conflict(.busy, "table '\(name)' has to be rewritten first, because \(cause): ask again later")
+    }
+
     /// The latest time before which a plan needs no record; nil if there is none after 1970, which is also the time of
     /// rows whose record has no valid one.
     func earliestTime(in plan: QueryPlan) -> Timestamp? {

@@ -107,14 +107,14 @@ struct QueryTables: Sendable {
         }
     }
 
-    /// Brings the masks in the topics' rows up to date, and refuses if a new schema masks a field.
+    /// Brings the masks in the topics' rows up to date, and refuses if a schema may mask a further field.
     func confirmMasks() async throws {
         guard !sources.isEmpty else { return }
         try await access.lakeService.recordService.confirm(topicNames, in: cluster)
         for source in sources {
             guard let watch = source.latestTail?.schemaWatch else { continue }
             do {
-                if try await cluster.within(.question, watch.hasNewMask) { throw source.changed }
+                if try await cluster.within(.question, watch.mayHaveNewMask) { throw source.changed }
             } catch TailRefusal.unreadable(let cause) {
                 throw source.unreadable(in: cluster, because: cause)
             }
@@ -215,7 +215,8 @@ struct QueryTables: Sendable {
 
 extension QueriedTopic {
     fileprivate var changed: TenancyRefusal {
-        .conflict(.busy, "topic '\(topic.name)' has had an erasure or another mask meanwhile: ask again")
+        .conflict(
+            .busy, "topic '\(topic.name)' has had an erasure, another mask or another schema meanwhile: ask again")
     }
 }
 
@@ -281,9 +282,8 @@ extension SQLService {
                 throw DuckDBFault.refused(tables().explain(mistake, of: ""))
             }
         }
-        // A table that answers alone has no tail that tells of a link.
         for index in sources.indices where sources[index].delay != nil {
-            sources[index].isTableOfMirror = try await cluster.description(of: sources[index].topic).followsSource
+            sources[index] = try await opener.confirm(alone: sources[index])
         }
         return tables()
     }
@@ -306,7 +306,8 @@ extension SQLService {
             let found = try await opener.find(name)
             guard found.state != nil else { throw TenancyRefusal.notFound("current state", name: name.description) }
             do {
-                sources.append(try await opener.open(state: found, by: member, during: slot))
+                let state = try await opener.open(state: found, by: member, during: slot)
+                sources.append(state.delay == nil ? state : try await opener.confirm(alone: state))
             } catch let long as LongTopic {
                 throw TenancyRefusal.invalid(field: "query", long.rule, validValue: "")
             }

@@ -132,8 +132,7 @@ extension TopicOpener {
 
     /// The history as a query of it would open it, and the state that a worker has committed.
     private func parts(of source: QueriedTopic) async throws -> (QueriedTopic, LiveState.Committed?) {
-        var history = QueriedTopic(name: source.name, topic: source.topic, entry: source.state?.history)
-        history = try await withTable(history)
+        let history = try await self.history(of: source)
         guard let entry = source.filled, entry.isCurrentState, let served = source.table else { return (history, nil) }
         let cache = access.cache
         let basis = try await access.fetching(until: end, in: cluster) { try await cache.basis(of: entry) }

@@ -158,8 +158,7 @@ struct TopicOpener: Sendable {
                 throw source.unreadable(in: cluster, because: cause)
             }
             guard let next = try await nextVersion(of: source, until: end) else {
-                throw TenancyRefusal.conflict(
-                    .busy, "table '\(source.name)' has to be rewritten first, because \(obstacle): ask again later")
+                throw source.awaitingRewrite(because: obstacle)
             }
             source = next
         }
@@ -176,7 +175,29 @@ struct TopicOpener: Sendable {
         return source
     }
 
-    func tail(_ range: TailRange, of source: QueriedTopic, keySecret: UInt128? = nil) async throws -> TailRows {
+    /// Finds out for a table or a state that answers alone what its tail would have told.
+    func confirm(alone found: QueriedTopic) async throws -> QueriedTopic {
+        let origin = try await tailSource(of: history(of: found))
+        do {
+            if try await cluster.within(.question, origin.tableLacksMask) {
+                await hastenWorker(of: found.history)
+                throw found.awaitingRewrite(because: "its topic has a new mask")
+            }
+        } catch TailRefusal.unreadable(let cause) {
+            throw found.unreadable(in: cluster, because: cause)
+        }
+        var source = found
+        source.isTableOfMirror = try await cluster.description(of: found.topic).followsSource
+        return source
+    }
+
+    /// The topic's records as a query of them would open them, without their tail.
+    func history(of source: QueriedTopic) async throws -> QueriedTopic {
+        guard source.state != nil else { return source }
+        return try await withTable(QueriedTopic(name: source.name, topic: source.topic, entry: source.history))
+    }
+
+    private func tailSource(of source: QueriedTopic) async throws -> TailSource {
         let (cache, store) = (access.cache, access.store)
         var table: TailSource.Table?
         if let entry = source.entry { table = try await store.read { try TailSource.Table(entry, $0) } }
@@ -185,15 +206,18 @@ struct TopicOpener: Sendable {
             duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
             timeoutMilliseconds: cache.settings[.sqlTimeoutMilliseconds])
         let (orders, brokers) = (cache.listed.orders(reaching: source.topic), ClusterTails(cluster: cluster))
-        var origin = TailSource(source.topic, table: table, orders: orders, brokers: brokers, parquet: parquet) {
-            origins in
+        return TailSource(source.topic, table: table, orders: orders, brokers: brokers, parquet: parquet) { origins in
             try await store.read {
                 try TailEdition(ofTopic: source.topic.id, origins: origins, orders: { _ in orders }, $0)
             }
         }
+    }
+
+    func tail(_ range: TailRange, of source: QueriedTopic, keySecret: UInt128? = nil) async throws -> TailRows {
+        var origin = try await tailSource(of: source)
         origin.keySecret = keySecret
         return try await firstToEnd { [origin] in
-            do { return try await cache.tails.rows(range, of: origin, at: clock.uptime) } catch is ClientError {
+            do { return try await access.cache.tails.rows(range, of: origin, at: clock.uptime) } catch is ClientError {
                 throw TailRefusal.unreadable("its brokers do not tell its offsets")
             }
         } _: {
