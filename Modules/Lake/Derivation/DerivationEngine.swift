@@ -35,7 +35,10 @@ package actor DerivationEngine {
         self.schemaID = schemaID
         var limits = limits
         // Each record may have a group of its own, and a slice keeps the states of its groups in memory.
-        if plan.query.analysis.aggregate?.hasSketch == true { limits.inputCountMax /= 10 }
+        if let aggregate = plan.query.analysis.aggregate {
+            limits.inputByteCountMax /= 2
+            if aggregate.hasSketch { limits.inputCountMax /= 10 }
+        }
         self.limits = limits
         readers = sources.enumerated().map { StreamReader(plan.reading(stream: $0), source: $1, limits: limits) }
         lookupFault = ExactnessNeeds.unmet(inLookupsOf: plan)

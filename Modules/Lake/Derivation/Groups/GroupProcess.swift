@@ -18,7 +18,7 @@ package protocol GroupArithmetic: Sendable {
 /// Has DuckDB do the arithmetic, and keeps it running while it is needed. Calls must not overlap.
 package actor GroupProcess: GroupArithmetic {
     /// Of the lines for one statement, which bounds DuckDB's memory.
-    private static let chunkByteCount = 4 << 20
+    private static let chunkByteCount = 1 << 20
 
     private let plan: DerivationPlan
     private let schemaID: Int32

@@ -17,7 +17,7 @@ package enum EventSearch {
     package static func inputsWithEvents(in slice: DerivedSlice, input: (Int32) -> Int?) -> Set<Int> {
         var found: Set<Int> = []
         var last: InputRecord?
-        for origin in slice.records.map(\.origin) + slice.groupedRecords + slice.failures.map(\.origin) {
+        for origin in [slice.records.map(\.origin), slice.groupedRecords, slice.failures.map(\.origin)].joined() {
             if let last, last.index == origin.index, last.record.offset == origin.record.offset { continue }
             last = origin
             guard let own = input(origin.index), !found.contains(own) else { continue }

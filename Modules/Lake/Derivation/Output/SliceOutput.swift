@@ -61,7 +61,11 @@ struct SliceOutput {
     mutating func add(groups: [UInt8], of numbers: Range<Int>, _ unmatched: UnmatchedRecords) {
         if !groups.isEmpty { slice.partialGroups.append(groups) }
         byteCount += groups.count
-        slice.groupedRecords += input.records[numbers]
+        if numbers == input.records.indices {
+            slice.groupedRecords = input.records
+        } else {
+            slice.groupedRecords += input.records[numbers]
+        }
         _ = maybeAdd(EncodedRows(), of: numbers, unmatched)
     }
 

@@ -60,19 +60,22 @@ package final class GroupSession: Sendable {
 
     /// Prints the merged state for each line `{"a":STATE,"b":STATE}`, in their order.
     package func merge(_ lines: SharedBytes) async throws(DuckDBFault) -> StatementOutcome {
-        try states.replace(with: lines)
-        return try await run([merging])
+        try await run([merging], on: lines)
     }
 
     /// Prints `[NUMBER,null,[values]]` for each line `{"n":NUMBER,"a":STATE}` whose group passes HAVING.
     package func finalize(_ lines: SharedBytes) async throws(DuckDBFault) -> StatementOutcome {
-        try states.replace(with: lines)
-        return try await run([finalizing])
+        try await run([finalizing], on: lines)
     }
 
     private static let lines = #"memory.main."state lines""#
 
-    private func run(_ statements: [String]) async throws(DuckDBFault) -> StatementOutcome {
-        try await session.run(statements, cpuTimeMax: Self.cpuTimeMax, outputBytesMax: Self.outputByteCountMax)
+    private func run(_ statements: [String], on lines: SharedBytes = .empty) async throws(DuckDBFault)
+        -> StatementOutcome
+    {
+        try states.replace(with: lines)
+        return try await session.run(
+            statements, cpuTimeMax: Self.cpuTimeMax, inputByteCount: lines.count,
+            outputBytesMax: Self.outputByteCountMax)
     }
 }

@@ -121,7 +121,7 @@ package final class ResidentQuery: Sendable {
         let printing = analysis.aggregate == nil ? "\(selection) LIMIT \(rowCountMax)" : selection
         return try await session.run(
             loading + [printing] + [analysis.unmatchedText].compactMap(\.self), cpuTimeMax: cpuTimeMax,
-            outputBytesMax: outputBytesMax)
+            inputByteCount: lines.count, outputBytesMax: outputBytesMax)
     }
 
     /// Whether a cast keeps each value, or else fails, and a column has only the mark that the query was checked for.

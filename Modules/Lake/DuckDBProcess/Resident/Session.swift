@@ -39,14 +39,16 @@ final class Session: Sendable {
 
     /// Runs the statements up to the first that fails. They may print only lines of JSON.
     ///
-    /// - Parameter cpuTimeMax: The limit is on CPU time, so that a busy machine does not make a statement `tooSlow`.
-    func run(_ statements: [String], cpuTimeMax: Duration, outputBytesMax: Int = 0)
+    /// - Parameters:
+    ///   - cpuTimeMax: The limit is on CPU time, so that a busy machine does not make a statement `tooSlow`.
+    ///   - inputByteCount: Of the lines that the statements read. Output of up to twice that size needs no copy.
+    func run(_ statements: [String], cpuTimeMax: Duration, inputByteCount: Int = 0, outputBytesMax: Int = 0)
         async throws(DuckDBFault) -> StatementOutcome
     {
         let input = try ShellInput.line(statements)
         // Nil once it is too long. Reading to the end costs less than loading the tables into another process.
         let output = Mutex<[UInt8]?>([])
-        output.withLock { $0?.reserveCapacity(outputBytesMax) }
+        output.withLock { $0?.reserveCapacity(min(2 * inputByteCount, outputBytesMax)) }
         let ending: Exchange.Ending
         do {
             let timeout = max(cpuTimeMax * Self.patienceFactor, .seconds(60))

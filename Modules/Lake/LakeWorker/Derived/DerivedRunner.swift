@@ -236,6 +236,7 @@ actor DerivedRunner {
         let mark = if let mark { mark } else { try await protection.mark() }
         self.mark = mark
         let stable = ends.stableOffsets
+        let isNewFetch = await partitions.unreadByteCount == 0
         var fetched: [PartitionSlice] = []
         for retry in retries {
             fetched.append(
@@ -253,12 +254,14 @@ actor DerivedRunner {
         if aggregate == nil { await facts.renew() }
         var slices = await lookupWait.cover(fetched, before: stable)
         for index in slices.indices { slices[index].recordCountMax = max(1, recordCountMax / slices.count) }
-        if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
-            resize(to: 2 * sliceByteCount)
-        }
         guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
         guard let versions = try await lookupWait.versions(ifSufficient: lookups()) else { return }
         let result = try await query.run(on: slices, joining: versions, ends, rights)
+        // Batches beyond what the query takes at once would only wait in memory.
+        if !result.isCut, isNewFetch, slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4
+        {
+            resize(to: 2 * sliceByteCount)
+        }
         guard await lookupWait.maybeAccept(result) else { return }
         if result.passesDeletions { try await tombstones?.requireAllDeletions(in: slices, at: partitions.offsets) }
         guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
