@@ -212,7 +212,11 @@ def test_a_grant_decides_what_arrives_also_for_records_that_are_fetched(portal: 
     assert gate.is_reached.wait(PATIENCE), subscription.show()
     answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["card", "phone"]}))
     gate.is_open.set()
-    until(lambda: len(subscription.receiver.values) == 3, "the records", subscription.show)
+
+    def offsets() -> set[int]:
+        """The open request is repeated under the new mask, where its record has another id."""
+        return {record["offset"] for record in subscription.receiver.records}
+    until(lambda: offsets() == {0, 1, 2}, "the records", subscription.show)
     assert not any(b"4111" in post.raw for post in subscription.receiver.posts)
     assert not any("555" in record["value"] for record in subscription.receiver.records if record["offset"] > 0)
 
@@ -222,7 +226,7 @@ def test_a_grant_decides_what_arrives_also_for_records_that_are_fetched(portal: 
     # A subscription of the owner shows that the record has had its time.
     Subscription(shop, topic, owner := Receiver(hooks))
     until(lambda: len(owner.values) == 4)
-    assert len(subscription.receiver.values) == 3
+    assert offsets() == {0, 1, 2}
 
 
 def test_an_erasure_reaches_fetched_records_and_its_certificate_names_the_sink(shop: Shop, hooks: HookServer) -> None:
