@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
 from datetime import datetime
 from decimal import Decimal
+from pathlib import Path
 
 import psycopg
 import pytest
@@ -218,8 +219,9 @@ def test_schemas_mask_a_table_that_has_not_listed_them_and_a_state_that_no_worke
         worker = stack.enter_context(closing(Worker(portal.node, PROMPT))).start()
         team, topic, table = table_with_an_alias(portal, current=True)
         worker.kill()
-        for file in table.folder().rglob("*.metadata.json"):
-            file.write_text(file.read_text().replace("myelin.used-schemas", "myelin.unknown-data"))
+        file = Path(table.load().metadata_location.removeprefix("file://"))
+        assert "myelin.used-schemas" in file.read_text()
+        file.write_text(file.read_text().replace("myelin.used-schemas", "myelin.unknown-data"))
         worker.start()
         expect_mask_by_alias(team, topic, table)
 
