@@ -156,6 +156,7 @@ def test_a_replay_from_a_time_or_after_an_erasure_needs_its_loss_accepted(shop: 
     stock.post("resume")
     assert "were deleted before the query read them" in stock.reaches("stopped")["cause"]
 
+    shop.portal.node.myelin("topic", "alter", shop.sales, "--set", "myelin.erasure.subject=key")
     shop.portal.node.myelin("erase", "start", "--topic", shop.sales, "--subject", "A", "--yes")
     assert f"erasures have removed from {shop.sales}" in stock.post("replay", {}, 409)["detail"]
 

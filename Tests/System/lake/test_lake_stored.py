@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The tables and rows that an earlier build has stored are served, continued and erased by today's."""
+"""The tables, rows and totals that an earlier build has stored are served, continued and erased by today's."""
 
 import json
+from datetime import UTC, datetime
 
 from harness.clocks import clock_at
 from harness.erasure import erase_and_wait
+from harness.http_reads import value_of
 from harness.lake.sales import PROMPT, rows, stored, write
-from harness.lake.workers import Table
+from harness.lake.workers import Table, produce
 from harness.portal.api import Account
 from harness.portal.tenant_clients import answered
 from harness.releases import RELEASED, WRITTEN_AT, unpack
@@ -34,3 +36,16 @@ def test_a_stored_table_keeps_its_rows_masks_and_offsets(own_node, tmp_path):
     table.until(state="current", records=3)
     assert rows(table, "_offset", "customer") == [(2, "cy"), (3, "dan"), (4, "eve")]
     assert not any(text in stored(table.folder()) for text in ("canary", "card of"))
+
+
+def test_stored_totals_continue_without_their_input(own_node, tmp_path):
+    unpack(RELEASED / "aggregate-1.tar.zst", tmp_path)
+    now = datetime(2027, 1, 10, 4, tzinfo=UTC)
+    node = own_node(data=tmp_path / "data", settings=PROMPT, environment=clock_at(now, tmp_path))
+    sales = [{"store": store, "day": "2027-01-09", "sku": "C", "qty": 3, "price": 3.0} for store in ("Rome", "Köln/Süd")]
+    produce(node.bootstrap, "shop0.sales", map(json.dumps, sales), timestamp=int(now.timestamp()) * 1_000)
+
+    def totals():
+        rows = [value_of(node.registry, "shop0.sold", f"{store}/2027-01-09") or {} for store in ("Rome", "K%C3%B6ln%2FS%C3%BCd")]
+        return [[row.get(name) for name in ("units", "price", "best", "articles", "spread")] for row in rows]
+    until(lambda: totals() == [[10, 2.25, "B", 3, 1.53], [4, 3.5, "C", 2, 1.41]], facts=totals)
