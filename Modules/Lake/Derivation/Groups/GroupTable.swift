@@ -27,7 +27,7 @@ package actor GroupTable {
         /// Of the former states of a slice's groups.
         package var sliceByteCountMax = 64 << 20
         /// Of one step of `drop` or `publish`.
-        package var pageCountMax = 50_000, pageByteCountMax = 8 << 20
+        package var pageCountMax = 50_000
 
         package init() {}
     }
@@ -145,10 +145,13 @@ package actor GroupTable {
 
     /// Deletes the next groups that have expired.
     ///
-    /// - Parameter horizon: Nil deletes all groups.
+    /// - Parameters:
+    ///   - horizon: Nil deletes all groups.
+    ///   - byteCountMax: Of the keys and states that it looks at.
     /// - Returns: Also whether it has looked at the last group.
-    package func drop(before horizon: GroupHorizon?) throws -> (changes: GroupChanges, isDone: Bool) {
-        var groups = try page(after: &dropCursor, onlyStale: false).filter {
+    package func drop(before horizon: GroupHorizon?, byteCountMax: Int) throws -> (changes: GroupChanges, isDone: Bool)
+    {
+        var groups = try page(after: &dropCursor, onlyStale: false, byteCountMax).filter {
             $0.state != nil && horizon?.hasPassed($0.key) != false
         }
         var changes = GroupChanges()
@@ -161,9 +164,10 @@ package actor GroupTable {
     }
 
     /// Compares the next stale groups with their rows. After the last of them, `isStale` is false.
-    package func publish(by arithmetic: some GroupArithmetic) async throws -> GroupChanges {
+    package func publish(by arithmetic: some GroupArithmetic, byteCountMax: Int) async throws -> GroupChanges {
         var changes = GroupChanges()
-        changes.rows = try await makeRows(of: page(after: &publishCursor, onlyStale: !isAllStale), by: arithmetic)
+        let groups = try page(after: &publishCursor, onlyStale: !isAllStale, byteCountMax)
+        changes.rows = try await makeRows(of: groups, by: arithmetic)
         if publishCursor.isEmpty { (isStale, isAllStale) = (false, false) }
         return changes
     }
@@ -174,10 +178,10 @@ package actor GroupTable {
     // MARK: Helpers
 
     /// - Parameter cursor: Becomes empty after the last page.
-    private func page(after cursor: inout SharedBytes, onlyStale: Bool) throws -> [Group] {
+    private func page(after cursor: inout SharedBytes, onlyStale: Bool, _ byteCountMax: Int) throws -> [Group] {
         var groups: [Group] = []
         var byteCount = 0
-        var isFull: Bool { groups.count >= limits.pageCountMax || byteCount >= limits.pageByteCountMax }
+        var isFull: Bool { groups.count >= limits.pageCountMax || byteCount >= byteCountMax }
         try store.visit(after: cursor, onlyStale: onlyStale) { group in
             groups.append(group)
             byteCount += group.key.count + (group.state?.count ?? 0)

@@ -298,7 +298,9 @@ actor DerivedRunner {
     ) async throws {
         let mark = try await protection.mark()
         guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
-        try await change(aggregate, stamper, versions, mark, ends, rights) { try await aggregate.maintain($0) }
+        try await change(aggregate, stamper, versions, mark, ends, rights) { [sliceByteCount] in
+            try await aggregate.maintain($0, byteCountMax: sliceByteCount)
+        }
         activeAt = tools.now
     }
 

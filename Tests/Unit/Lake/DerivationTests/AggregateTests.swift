@@ -189,7 +189,7 @@ struct AggregateTests {
             "SELECT store, time_bucket(INTERVAL 5 MINUTES, \"at\") b, count(*) n FROM shop.sales GROUP BY ALL")
         try await totals.add(Self.sales + [#"{"store":"Rome"}"#])
         let horizon = GroupHorizon(place: 1, time: try #require(TimeText.parse("2027-01-09T10:05:00Z")))
-        #expect(try await totals.table.drop(before: horizon).changes.states.count == 2)
+        #expect(try await totals.table.drop(before: horizon, byteCountMax: .max).changes.states.count == 2)
         try await totals.publish()
         #expect(try await totals.add([Self.sales[0]], after: horizon) == [])
         #expect(Set(totals.rows.keys) == ["Riga/2027-01-09T10:05:00Z", "Rome/2027-01-09T10:05:00Z", "Rome/%00"])

@@ -43,7 +43,7 @@ final class Totals {
         self.table = try table ?? GroupTable()
         guard table == nil else { return }
         _ = try await self.table.add([arithmetic.initialGroups()], after: nil, publishes: false, by: arithmetic)
-        note(try await self.table.publish(by: arithmetic))
+        note(try await self.table.publish(by: arithmetic, byteCountMax: .max))
     }
 
     static func parse(_ text: String) async throws -> DerivedQuery {
@@ -64,7 +64,7 @@ final class Totals {
     }
 
     @discardableResult
-    func publish() async throws -> [String] { note(try await table.publish(by: arithmetic)) }
+    func publish() async throws -> [String] { note(try await table.publish(by: arithmetic, byteCountMax: .max)) }
 
     @discardableResult
     private func note(_ changes: GroupChanges) -> [String] {

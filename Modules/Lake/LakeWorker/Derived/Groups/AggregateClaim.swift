@@ -133,10 +133,12 @@ actor AggregateClaim {
     }
 
     /// Deletes or publishes the next page of groups.
-    func maintain(_ means: Means) async throws {
+    ///
+    /// - Parameter byteCountMax: What one transaction can write in time, also under a quota.
+    func maintain(_ means: Means, byteCountMax: Int) async throws {
         var changes: GroupChanges
         if checkpoint.isClearing {
-            let page = try await table.drop(before: nil)
+            let page = try await table.drop(before: nil, byteCountMax: byteCountMax)
             changes = page.changes
             if page.isDone {
                 checkpoint.isClearing = false
@@ -145,21 +147,21 @@ actor AggregateClaim {
                     .changes.states
             }
         } else if expireAt.map({ $0 <= tools.now }) == true, await !table.isPublishing {
-            changes = try await expire(derived.definition.aggregate?.expiry)
+            changes = try await expire(derived.definition.aggregate?.expiry, byteCountMax)
         } else {
-            changes = try await table.publish(by: means.arithmetic)
+            changes = try await table.publish(by: means.arithmetic, byteCountMax: byteCountMax)
         }
         try await commit(changes, [:], means)
     }
 
-    private func expire(_ expiry: DerivedAggregate.Expiry?) async throws -> GroupChanges {
+    private func expire(_ expiry: DerivedAggregate.Expiry?, _ byteCountMax: Int) async throws -> GroupChanges {
         if let expiry, !isExpiring {
             let age = expiry.milliseconds.clampedPlus(expiry.bucketMilliseconds)
             let time = tools.runtime.expiryTime.advanced(byMilliseconds: -age)
             checkpoint.horizon = max(checkpoint.horizon ?? time, time)
         }
         guard let horizon else { throw DerivedTrouble(.query, "It expires groups by a column that is not in its key.") }
-        let page = try await table.drop(before: horizon)
+        let page = try await table.drop(before: horizon, byteCountMax: byteCountMax)
         isExpiring = !page.isDone
         if page.isDone {
             let (shortest, longest) = (Self.expiryIntervals.lowerBound, Self.expiryIntervals.upperBound)
