@@ -384,7 +384,7 @@ let lake: [Target] = [
         "Derivation", .on,
         [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
-            "DuckDBProcess", "RecordPrivacy", "GRDBSQLite",
+            "DuckDBProcess", "RecordPrivacy", "MyelinClient", "GRDBSQLite",
         ]),
     module(
         "FlinkSQL", .off,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+package import RecordBatch
 
 /// The records that one step of an aggregate writes. A nil value is a tombstone.
 package struct GroupChanges: Sendable {
@@ -12,4 +13,15 @@ package struct GroupChanges: Sendable {
     package var rows: [Change] = []
 
     package init() {}
+
+    package static func batches(
+        of changes: [Change], at time: Timestamp, byteCountMax: Int, headers: (SharedBytes) -> [RecordHeader]
+    ) -> [BatchBuilder] {
+        var batches: [BatchBuilder] = []
+        for (key, value) in changes {
+            let record = Record(timestamp: time, key: key, value: value, headers: headers(key))
+            batches.append(record, byteCountMax: byteCountMax)
+        }
+        return batches
+    }
 }

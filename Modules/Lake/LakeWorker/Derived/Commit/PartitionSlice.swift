@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Derivation
 package import MyelinClient
 package import Primitives
 package import RecordBatch
@@ -68,18 +69,10 @@ package struct PartitionOutput: Sendable {
     package init(next: ReadPosition) { self.next = next }
 
     package mutating func append(_ record: Record, to partition: TopicPartition, batchByteCountMax: Int) {
-        Self.append(record, to: &batches[partition, default: []], byteCountMax: batchByteCountMax)
+        batches[partition, default: []].append(record, byteCountMax: batchByteCountMax)
     }
 
     func recordCount(in topic: String) -> Int64 {
         batches.filter { $0.key.topic == topic }.values.joined().reduce(0) { $0 + Int64($1.recordCount) }
-    }
-
-    /// - Parameter byteCountMax: Of a batch before compression, unless one record is larger.
-    static func append(_ record: Record, to batches: inout [BatchBuilder], byteCountMax: Int) {
-        if batches.last?.hasRoom(for: record, below: byteCountMax) != true {
-            batches.append(BatchBuilder(codec: .lz4, isTransactional: true))
-        }
-        batches[batches.count - 1].append(record)
     }
 }

@@ -212,11 +212,7 @@ actor AggregateClaim {
             return stamper.headers(ofGroup: key) { GroupKey.part($0, of: key) }
         }
         func batches(of changes: [GroupChanges.Change], byteCountMax: Int) -> [BatchBuilder] {
-            changes.reduce(into: []) { batches, change in
-                let record = Record(
-                    timestamp: now, key: change.key, value: change.value, headers: headers(of: change.key))
-                PartitionOutput.append(record, to: &batches, byteCountMax: byteCountMax)
-            }
+            GroupChanges.batches(of: changes, at: now, byteCountMax: byteCountMax, headers: headers)
         }
         var written = [
             Self.partition(of: state): batches(
