@@ -28,7 +28,7 @@ package enum Continuation: Sendable {
 }
 
 extension MyelinClient {
-    /// Fetches once from each leader, for a read_committed reader that stores its own positions.
+    /// Fetches from all leaders at once, for a read_committed reader that stores its own positions.
     ///
     /// It asks by the topic's id, so it never gets the records of a later topic of the same name.
     /// - Parameters:
@@ -50,22 +50,35 @@ extension MyelinClient {
                 found[partition] = .refused(error)
             }
         }
-        for (leader, positions) in byLeader {
-            var request = FetchRequest(after: positions, in: topic, byteCountMax: Int32(byteCountMax / byLeader.count))
-            if let rack, byteCountMax > 0 { request.rackID = rack }
-            if !waits { request.maxWaitMs = 0 }
-            do {
-                let answers = try await cluster.fetch(request, from: leader, withinMilliseconds: milliseconds)
-                for (partition, position) in positions {
-                    found[partition] =
-                        answers[partition.partition.rawValue].map { Continuation($0, of: partition, after: position) }
-                        ?? .refused(ClientError(.malformedAnswer, "the response lacks \(partition)"))
-                }
-            } catch {
-                for (partition, _) in positions { found[partition] = .refused(error) }
+        await withTaskGroup(of: [TopicPartition: Continuation].self) { group in
+            let share = Int32(byteCountMax / max(1, byLeader.count))
+            for (leader, positions) in byLeader {
+                var request = FetchRequest(after: positions, in: topic, byteCountMax: share)
+                if let rack, byteCountMax > 0 { request.rackID = rack }
+                if !waits { request.maxWaitMs = 0 }
+                group.addTask { [request] in await fetch(request, after: positions, from: leader, milliseconds) }
             }
+            for await answers in group { found.merge(answers) { $1 } }
         }
         for case (let partition, .refused) in found { await cluster.forget(partition.topic) }
+        return found
+    }
+
+    private func fetch(
+        _ request: FetchRequest, after positions: [(TopicPartition, ReadPosition)], from leader: NodeID,
+        _ milliseconds: Int64
+    ) async -> [TopicPartition: Continuation] {
+        var found: [TopicPartition: Continuation] = [:]
+        do {
+            let answers = try await cluster.fetch(request, from: leader, withinMilliseconds: milliseconds)
+            for (partition, position) in positions {
+                found[partition] =
+                    answers[partition.partition.rawValue].map { Continuation($0, of: partition, after: position) }
+                    ?? .refused(ClientError(.malformedAnswer, "the response lacks \(partition)"))
+            }
+        } catch {
+            for (partition, _) in positions { found[partition] = .refused(error) }
+        }
         return found
     }
 }
