@@ -41,18 +41,18 @@ package struct FlinkInput: Sendable {
     /// - Parameters:
     ///   - fields: The columns that the query reads; nil for DuckDB's own row number.
     ///   - members: The names that the query takes from any object, in lower case.
+    ///   - mayUnnest: Whether the script can have an UNNEST.
     func scan(
-        _ fields: [IcebergField?], members: Set<String>, as table: FlinkScript.Table, in script: inout FlinkScript
-    )
-        throws -> Steps.Scan
-    {
+        _ fields: [IcebergField?], members: Set<String>, mayUnnest: Bool, as table: FlinkScript.Table,
+        in script: inout FlinkScript
+    ) throws -> Steps.Scan {
         let values = try values()
         if case .avro(let avro) = values, let obstacle = script.obstacle(to: avro) {
             throw FlinkRefusal("Flink cannot read \(topic), because \(obstacle)")
         }
         let position = ["_partition", "_offset"].map { "CAST(\(Self.own($0)) AS STRING)" }
             .joined(separator: " || '-' || ")
-        var json = JSONFields(topic: topic, position: Term("(\(position))", .text))
+        var json = JSONFields(topic: topic, position: Term("(\(position))", .text), unnests: mayUnnest)
         func column(_ field: IcebergField, among siblings: [IcebergField], at parent: [JSONFields.Name]) -> Column {
             let path = parent + [name(of: field, among: siblings)]
             if case .structure(let inner) = field.type {
@@ -75,7 +75,7 @@ package struct FlinkInput: Sendable {
         if case .text = values { conditions.append("`_value_bytes` IS NOT NULL") }
         let key = isCurrentState ? "URL_ENCODE(TO_BASE64(\(Self.own("_key"))))" : position
         return Steps.Scan(
-            table: table.sql() + json.joins, columns: translated,
+            table: json.source(table.sql()), columns: translated,
             condition: conditions.isEmpty ? nil : conditions.joined(separator: " AND "),
             key: key, isUpdating: isCurrentState)
     }

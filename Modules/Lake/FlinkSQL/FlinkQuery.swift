@@ -22,6 +22,8 @@ package struct FlinkQuery {
         throws
     {
         let members = Set(Self.members(in: plan.root))
+        // Flink cannot plan an EXISTS that has an UNNEST on either side.
+        let mayUnnest = !Steps.hasExists(plan.root)
         var script = empty
         var scanCount = 0
         let blank = Steps { node in
@@ -37,7 +39,7 @@ package struct FlinkQuery {
             scanCount += 1
             let table = FlinkScript.Table(
                 topic: input.topic, database: name.namespace, name: "\(name.name)_\(scanCount)")
-            return try input.scan(fields, members: members, as: table, in: &script)
+            return try input.scan(fields, members: members, mayUnnest: mayUnnest, as: table, in: &script)
         }
         // Only a translation tells whether the rows need keys.
         var steps = blank

@@ -19,25 +19,41 @@ struct JSONFields {
     private let topic: String
     /// The record's partition and offset, which an error shows.
     private let position: Term
+    /// Flink computes a column again at each use, and so parses the record each time. An UNNEST computes it once.
+    private let unnests: Bool
     private var paths: [[Name]] = []
 
-    init(topic: String, position: Term) { (self.topic, self.position) = (topic, position) }
+    init(topic: String, position: Term, unnests: Bool) {
+        (self.topic, self.position, self.unnests) = (topic, position, unnests)
+    }
 
     mutating func text(at path: [Name]) -> Term {
         paths.append(path)
-        return Term("`$fields`[\(paths.count)]", .text)
+        return Term(element(paths.count - 1, of: "fields"), .text)
     }
 
-    /// What follows the table in the FROM clause.
-    ///
-    /// Flink computes a column again at each use, and would parse the record each time. An UNNEST computes it once.
-    var joins: String {
-        guard !paths.isEmpty else { return "" }
-        func array(_ items: [String]) -> String { "ARRAY[\n    \(items.joined(separator: ",\n    "))]" }
+    /// The FROM clause that adds the fields to a table.
+    func source(_ table: String) -> String {
+        guard !paths.isEmpty else { return table }
         let exact = paths.map { "JSON_VALUE(\(Self.document), \(FlinkScript.jsonPath($0.map(\.text))))" }
-        let fields = paths.enumerated().map { field(at: $1, exact: "`$exact`[\($0 + 1)]") }
-        return [(checkedDocument, Self.document), (array(exact), "`$exact`"), (array(fields), "`$fields`")]
-            .enumerated().map { "\n  CROSS JOIN UNNEST(ARRAY[\($1.0)]) AS once\($0 + 1)(\($1.1))" }.joined()
+        let fields = paths.enumerated().map { field(at: $1, exact: element($0, of: "exact")) }
+        let start =
+            unnests
+            ? "\(table)\n  CROSS JOIN UNNEST(ARRAY[\(checkedDocument)]) AS json_once(\(Self.document))"
+            : "(SELECT *, \(checkedDocument) AS \(Self.document) FROM \(table))"
+        return adding(fields, as: "fields", to: adding(exact, as: "exact", to: start))
+    }
+
+    private func element(_ index: Int, of list: String) -> String {
+        unnests ? "`$\(list)`[\(index + 1)]" : "`$\(list)\(index + 1)`"
+    }
+
+    private func adding(_ values: [String], as list: String, to source: String) -> String {
+        let items = values.enumerated().map { "\n    \($1)" + (unnests ? "" : " AS \(element($0, of: list))") }
+            .joined(separator: ",")
+        return unnests
+            ? "\(source)\n  CROSS JOIN UNNEST(ARRAY[ARRAY[\(items)]]) AS \(list)_once(`$\(list)`)"
+            : "(SELECT *,\(items)\n  FROM \(source))"
     }
 
     /// Stops the job at a record that Myelin can read, and in which Flink's parser would find only nulls.

@@ -157,7 +157,7 @@ struct Steps {
 
     private mutating func join(_ node: JSONValue, hasKey: Bool) throws -> Relation {
         let kind = node["join_type"]?.stringValue ?? "INNER"
-        let isFilter = kind == "SEMI" || kind == "ANTI"
+        let isFilter = Self.isFilter(node)
         guard isFilter || ["INNER", "LEFT", "RIGHT", "FULL"].contains(kind) else { throw Self.subquery }
         let left = try operand(node.list("children")[0], hasKey: hasKey)
         let right = try operand(node.list("children")[1], hasKey: hasKey && !isFilter)
@@ -183,6 +183,13 @@ struct Steps {
             isFilter ? sides[0] : both.columns, key: hasKey ? keys.joined(separator: " || '/' || ") : nil, from: rest,
             like: [left, right], isUpdating: kind != "INNER" && kind != "SEMI")
     }
+
+    /// Whether the translation of an operator, or of one below it, has an EXISTS.
+    static func hasExists(_ node: JSONValue) -> Bool {
+        isFilter(node) || node.list("children").contains(where: hasExists)
+    }
+
+    private static func isFilter(_ join: JSONValue) -> Bool { ["SEMI", "ANTI"].contains(join.string("join_type")) }
 
     private static func name(of index: Int) -> String { "c\(index + 1)" }
 

@@ -63,10 +63,13 @@ QUERIES = {
         WITH sums AS (SELECT store, sum(qty) AS units FROM payments.items GROUP BY ALL)
         SELECT 'full' AS kind, store, region, units FROM sums FULL JOIN payments.stores_current ON id = store
         UNION ALL SELECT 'left', a.store, b.name, b.qty FROM payments.items a LEFT JOIN payments.items b ON a.store = b.store AND a.qty < b.qty
-        UNION ALL SELECT 'anti', store, name, qty FROM payments.items ANTI JOIN payments.stores_current ON id = store
-        UNION ALL SELECT 'semi', store, name, qty FROM payments.items SEMI JOIN (FROM sums WHERE units > 0) USING (store)
         UNION ALL SELECT DISTINCT 'distinct', store, NULL, 0 FROM payments.items
-        UNION ALL SELECT 'total', NULL, NULL, count(*) FROM sums"""}
+        UNION ALL SELECT 'total', NULL, NULL, count(*) FROM sums""",
+    # A script with one of these joins reads its JSON in another way.
+    "filters": """
+        WITH sums AS (SELECT store, sum(qty) AS units FROM payments.items GROUP BY ALL)
+        SELECT 'anti' AS kind, store, name, qty, sold FROM payments.items ANTI JOIN payments.stores_current ON id = store
+        UNION ALL SELECT 'semi', store, name, qty, sold FROM payments.items SEMI JOIN (FROM sums WHERE units > 0) USING (store)"""}
 
 
 def tables(now_milliseconds: int) -> Tables:
