@@ -52,7 +52,7 @@ public struct DerivedQuery: Sendable {
     /// Whether it has GROUP BY, or an aggregate of all records.
     public var isAggregate: Bool { AggregateSplit.isAggregate(syntax) }
 
-    /// The longest time that `time_bucket` or `date_trunc` gives one value in a column of an aggregate; zero without them.
+    /// The longest bucket of `time_bucket` or `date_trunc` in a column of an aggregate; zero without them.
     public func bucketMilliseconds(ofColumn place: Int) async throws(DerivedRefusal) -> Int64 {
         let questions = TimeBuckets.questions(aboutColumn: place, of: syntax)
         guard !questions.isEmpty else { return 0 }

@@ -19,7 +19,7 @@ package struct NewDerivedTopic: APIBody {
     package var query: String
     /// The column that becomes the key. Absent: each record keeps the key and the partition of its input record.
     package var key: String?
-    /// For how long an aggregate keeps a group after the time in its key, such as `30d`, or `forever`.
+    /// For how long an aggregate keeps a group after its period has ended, such as `30d`, or `forever`.
     package var keep: String?
     /// Declares that an aggregate's totals of personal data are about no person, so that erasures leave them.
     package var anonymous: Bool?
@@ -43,7 +43,7 @@ package struct DerivedEdit: APIBody {
     package var query: String
     /// Absent: each record keeps the key and the partition of its input record.
     package var key: String?
-    /// For how long an aggregate keeps a group after the time in its key, or `forever`. Absent: as before.
+    /// For how long an aggregate keeps a group after its period has ended, or `forever`. Absent: as before.
     package var keep: String?
     /// Whether an aggregate's totals of personal data are about no person. Absent: as before.
     package var anonymous: Bool?
@@ -129,7 +129,7 @@ package struct DerivedAggregateView: Codable, Hashable, Sendable {
     package var inputs: [String]
     /// The columns whose values make the output's key, in their order there.
     package var keyColumns: [String]
-    /// For how long it keeps a group after the time in its key; absent if groups never expire.
+    /// For how long it keeps a group after its period has ended; absent if groups never expire.
     package var keepMilliseconds: Int64?
     package var anonymous: Bool
     /// Has the states of the groups. Only the query can use it.

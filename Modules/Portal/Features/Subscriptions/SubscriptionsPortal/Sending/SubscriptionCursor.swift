@@ -160,7 +160,7 @@ struct SubscriptionCursor {
     }
 
     /// By partition. A mirror that has taken over has its own leader epochs, and its own records from the handover on.
-    /// The checkpoint can lie behind that, because the rows may have been mirrored further than the topic.
+    /// The checkpoint can lie beyond that, because the rows may have been mirrored further than the topic.
     private func positions(in checkpoint: SubscriptionCheckpoint) async throws -> [ReadPosition] {
         var handovers: [Admin.Handover] = []
         if let earlier = checkpoint.topicID, earlier != sending.permit.topicID {
