@@ -5,7 +5,7 @@ internal import Text
 /// Settings of topics that say how records are read, and checked against the schema registry (docs/guides/schemas.md).
 let schemaValidationSettings: [TopicSetting] = [
     .keySchemaValidation, .valueSchemaValidation, .keySubjectStrategy, .valueSubjectStrategy, .schemaContext,
-    .schemaValidation, .deadLetterTopic, .keyFormat, .isAggregate,
+    .schemaValidation, .deadLetterTopic, .keyFormat, .isAggregate, .isAggregateLoading,
 ]
 
 extension TopicSetting {
@@ -33,6 +33,11 @@ extension TopicSetting {
         "myelin.aggregate", .boolean, default: "false", link: .binding, needs: [SettingGate(.derivedAggregates)],
         meaning: "Whether the topic has the rows of a GROUP BY. Its keys are then percent-encoded groups, and in SQL "
             + "its name means each group's latest row. The portal sets it on the output of such a derived topic.")
+    public static let isAggregateLoading = TopicKey<Bool>(
+        "myelin.aggregate.loading", .boolean, default: "false", link: .binding,
+        needs: [SettingGate(.derivedAggregates)],
+        meaning: "Whether an aggregate has yet to write its first totals to the topic. A lookup of a missing key then "
+            + "gets 503 instead of 404. The portal sets it, and the lake worker removes it.")
     public static let schemaContext = TopicKey<String>(
         "confluent.schema.validation.context.name", .string, default: "default", .topicName, link: .reference,
         meaning: "Context of the schema registry in which subjects and ids are looked up, such as .staging.")
