@@ -40,7 +40,11 @@ class Stream:
 
     def __init__(self, url: str, topic: str, query: str = "", after: str = "", **options: Any) -> None:
         headers = {"Last-Event-ID": after} if after else {}
-        self.answer = requests.get(f"{url}/topics/{topic}/events?{query}", headers=headers, stream=True, timeout=PATIENCE, **options)
+
+        def is_answered() -> bool:
+            self.answer = requests.get(f"{url}/topics/{topic}/events?{query}", headers=headers, stream=True, timeout=PATIENCE, **options)
+            return self.answer.status_code != 503
+        until(is_answered, f"{topic} has a stream", lambda: self.answer.text)
         assert self.answer.headers["content-type"] == "text/event-stream", self.answer.text
         self._blocks = self._read()
         self.id = next(self._blocks)["id"]

@@ -67,7 +67,7 @@ def test_it_is_previewed_created_edited_replayed_and_deleted(shop: Shop) -> None
     reaches(stock, "units", {"A": 7, "B": 2})
     view = until(lambda: (view := stock.show()).get("lag") == 0 and view["aggregate"].get("groups") == 2 and view, facts=stock.show)
     assert (view["aggregate"]["inputs"], view["aggregate"]["keyColumns"]) == ([shop.deliveries, shop.sales], ["sku"])
-    assert shop.get(f"topics/{stock.topic}/table")["retentionDays"] == 1
+    until(lambda: shop.account.get(f"topics/{stock.topic}/table").json().get("retentionDays") == 1, "the output has its table")
 
     # The totals outlast their records, so only an edit that keeps the states gets by without a loss.
     shop.trim(shop.sales, 1)
@@ -90,7 +90,7 @@ def test_it_is_previewed_created_edited_replayed_and_deleted(shop: Shop) -> None
     problem(shop.account.call("DELETE", f"topics/{state}"), 409)
     assert "only shows its progress" in problem(shop.account.call("DELETE", f"groups/{view['group']}"), 409)["detail"]
     assert shop.account.call("DELETE", stock.path).status_code == 204
-    problem(shop.account.get(f"topics/{state}"), 404)
+    until(lambda: shop.account.get(f"topics/{state}").status_code == 404, "the state is deleted")
     shop.get(f"topics/{stock.topic}")
 
 

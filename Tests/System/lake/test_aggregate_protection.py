@@ -83,6 +83,7 @@ def test_an_erasure_removes_a_persons_groups_and_a_later_record_starts_anew(port
     reach(spent, {"Rome/ann%40x": 3, "Rome/bob": 3})
 
 
+@pytest.mark.long
 def test_no_transaction_under_way_keeps_an_erased_total(portal: Portal, shop: Team) -> None:
     topic = shop.topic("sales", settings=BY_BUYER)
     producer = Producer(shop.application("writer").config)
@@ -136,7 +137,11 @@ def test_a_new_mask_stops_an_idle_aggregate_and_hides_its_keys(portal: Portal, s
     portal.node.myelin("topic", "alter", sales.topic, "--set", "myelin.masked.fields=price")
     assert f"{sales.topic}:price" in stock.reaches("stopped")["cause"]
     until(lambda: "level" in shop.get(f"topics/{stock.topic}")["maskedFields"])
-    assert "Canary" in content(ads, stock.topic) and "4711" not in content(ads, stock.topic)
+
+    def is_served() -> bool:
+        assert "4711" not in (text := content(ads, stock.topic))
+        return "Canary" in text
+    until(is_served)
     assert "4711" not in str(table(stock))
     assert "masked" in refusal(shop, f"SELECT _key AS shop, count(*) AS total FROM {sales.topic} GROUP BY ALL")
     sales.write([{"store": "Canary", "price": 4711.0}])

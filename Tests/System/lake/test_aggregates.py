@@ -6,6 +6,7 @@ import math
 import os
 import random
 import signal
+import time
 from collections.abc import Callable, Iterable
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -53,6 +54,7 @@ def rome(quantity: float) -> list[Row]:
     return [{"store": "Rome", "qty": quantity}]
 
 
+@pytest.mark.long
 def test_a_backlog_gives_no_false_alert_and_a_row_is_written_only_when_it_changes(shop: Shop) -> None:
     shop.write("sales", rome(1) * 60_000)
     shop.write("deliveries", rome(1) * 60_020 + [{"store": "Oslo", "qty": 3}])
@@ -75,7 +77,9 @@ def test_it_keeps_avro_joins_a_lookup_and_counts_no_dead_letter(shop: Shop) -> N
     stores = Source(shop.team, "stores", {"store": "string", "region": "string"})
     stores.write([{"store": "Rome", "region": "south"}])
     orders = Source(shop.team, "orders", {"store": "string", "cents": "string"}, partitions=2)
-    orders.write([{"store": "Rome", "cents": cents} for cents in ("5", "many", "7")] + [{"store": "Oslo", "cents": "9"}], timestamp=1_000)
+    # Too old to wait for a match, and too new for retention.
+    earlier = int(time.time() - 60) * 1_000
+    orders.write([{"store": "Rome", "cents": cents} for cents in ("5", "many", "7")] + [{"store": "Oslo", "cents": "9"}], timestamp=earlier)
     query = f"SELECT region, sum(cents::INT) AS cents FROM {orders.topic} JOIN {stores.lookup(1)} USING (store) GROUP BY region"
     totals = Derived(shop.team, "totals", query)
     totals.has({"south": {"region": "south", "cents": 12}})

@@ -178,10 +178,9 @@ def test_an_erasure_that_is_ordered_at_the_cluster_ends_an_idle_session(portal):
     team, before = Team(portal, "shop"), sessions(portal)
     topic = team.topic("people", settings={"myelin.erasure.subject": "key"})
     produce(portal.node.bootstrap, topic, ['{"name": "ann"}'], key="ann")
-    sql(team.account, f"FROM {topic}")
-    (process,) = sessions(portal).keys() - before.keys()
+    started = until(lambda: sql(team.account, f"FROM {topic}") and sessions(portal).keys() - before.keys())
     portal.node.myelin("erase", "start", "--topic", topic, "--subject", "ann", "--yes")
-    until(lambda: process not in sessions(portal), seconds=PROMISED)
+    until(lambda: not started & sessions(portal).keys(), seconds=PROMISED)
 
 
 def test_a_tag_of_which_the_portal_makes_no_mask_ends_an_idle_session(portal):

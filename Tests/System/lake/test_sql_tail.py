@@ -278,6 +278,7 @@ def test_an_erasure_that_is_ordered_at_the_cluster_ends_a_cursor_before_its_next
     assert answer.json()["rows"] == [[0]] if answer.ok else kind == "table" and answer.status_code == 409, answer.text
 
 
+@pytest.mark.long
 def test_a_paused_mirror_is_complete_only_until_its_link_was():
     def ask():
         answer = portal.administrator.post("sql", {"query": f"SELECT count(*) FROM {topic}"}, params={"environment": "overseas"})

@@ -23,6 +23,8 @@ def test_the_session_leads_from_curl_to_a_live_total(portal: Portal, tmp_path: P
     totals, live_total = manual.blocks(README, SESSION, "text")
     assert DEFAULT_REGISTRY in session and DEFAULT_SQL_PORT in session
     session = session.replace(DEFAULT_REGISTRY, portal.node.registry).replace(DEFAULT_SQL_PORT, f"-p {portal.node.sql_port}")
+    # On a busy machine, the first totals can take longer than `derived create` waits.
+    session = session.replace(f"curl {portal.node.registry}/topics/shop.totals/", f"curl --retry {PATIENCE} {portal.node.registry}/topics/shop.totals/")
     # The session finds the tool in a checkout, and saves its token in a profile.
     (tmp_path / ".build").mkdir()
     (tmp_path / ".build/release").symlink_to(BINARIES.resolve())

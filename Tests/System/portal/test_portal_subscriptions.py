@@ -80,9 +80,13 @@ class Receiver:
         return self.hooks.at(self.path)
 
     @property
+    def distinct(self) -> list[dict[str, Any]]:
+        """Without the duplicates, which a slow machine can cause."""
+        return list({record["id"]: record for record in self.records}.values())
+
+    @property
     def values(self) -> list[Any]:
-        """Without the duplicates."""
-        return [json.loads(record["value"]) for record in {record["id"]: record for record in self.records}.values()]
+        return [json.loads(record["value"]) for record in self.distinct]
 
 
 class Subscription:
@@ -118,10 +122,10 @@ def test_records_arrive_signed_in_order_and_as_the_tool_prints_them(portal: Port
     assert not shop.till.write(topic, records)
     until(lambda: len(receiver.values) == 3_000)
     assert sorted(receiver.values) == list(range(3_000)) and len(receiver.posts) < 300
-    assert len({post.headers["webhook-id"] for post in receiver.posts}) == len(receiver.posts)
+    assert len({post.headers["webhook-id"] for post in receiver.posts}) == len({post.raw for post in receiver.posts})
     printed = [json.loads(line) for line in portal.node.myelin("topic", "consume", topic, "--output", "json").stdout.splitlines()]
     for partition in range(3):
-        delivered = [record for record in receiver.records if record["partition"] == partition]
+        delivered = [record for record in receiver.distinct if record["partition"] == partition]
         expected = [record for record in printed if record["partition"] == partition and record["value"] != '"before"']
         assert [{name: value for name, value in record.items() if name != "id"} for record in delivered] == expected
 
@@ -148,16 +152,15 @@ def test_only_committed_records_arrive_and_those_with_a_schema_are_decoded(shop:
         end(PATIENCE)
     until(lambda: receiver.records, "the record", subscription.show)
     subscription.catches_up()
-    assert [record["valueDecoded"] for record in receiver.records] == [{"cents": 2}]
+    assert [record["valueDecoded"] for record in receiver.distinct] == [{"cents": 2}]
 
 
 def test_a_poison_record_stops_it_until_it_is_skipped_by_name(portal: Portal, shop: Shop, hooks: HookServer) -> None:
     topic = shop.topic("orders")
     shop.write(topic, [0, 1, "poison", 3])
     subscription = Subscription(shop, topic, Receiver(hooks, refusing("poison")))
-    until(lambda: subscription.show().get("failingRecord") == "0/2", "the failure", subscription.show)
-    shown = subscription.show()
-    assert (shown["health"]["state"], shown["lag"], subscription.receiver.values) == ("failing", 2, [0, 1])
+    shown = until(lambda: (view := subscription.show()).get("failingRecord") == "0/2" and view.get("lag") == 2 and view, facts=subscription.show)
+    assert (shown["health"]["state"], subscription.receiver.values) == ("failing", [0, 1])
     assert "status 500" in shown["health"]["cause"] and f"subscription skip {subscription.user} 0/2" in shown["health"]["remedy"]
     subscription.post("skip", 409, record="0/3")
     run_tool(portal, shop.account, "subscription", "skip", subscription.user, "0/2")
@@ -221,7 +224,7 @@ def test_a_grant_decides_what_arrives_also_for_records_that_are_fetched(portal: 
     assert not any("555" in record["value"] for record in subscription.receiver.records if record["offset"] > 0)
 
     assert shop.account.post(f"requests/{request}/revoke", {"reason": "Not needed"}).ok
-    assert "no grant" in subscription.show()["health"]["cause"]
+    until(lambda: "no grant" in subscription.show()["health"].get("cause", ""), facts=subscription.show)
     shop.write(topic, [{"id": 3}])
     # A subscription of the owner shows that the record has had its time.
     Subscription(shop, topic, owner := Receiver(hooks))

@@ -96,7 +96,7 @@ def test_only_committed_records_are_values_and_events(shop: Shop, topic: str) ->
             producer.produce(topic, key="K%C3%B6ln/A%2F1", value=str(units))
             assert producer.flush(PATIENCE) == 0
             if units == 1:
-                assert "first totals" in requests.get(f"{shop.registry}/topics/{topic}/keys/all", timeout=PATIENCE).text
+                until(lambda: "first totals" in requests.get(f"{shop.registry}/topics/{topic}/keys/all", timeout=PATIENCE).text)
             else:
                 assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") == 1
             end(PATIENCE)
@@ -313,6 +313,8 @@ def test_a_page_of_a_listed_origin_logs_in_and_follows_with_event_source(shop: S
         origin, address = f"http://localhost:{site.server_port}", f"{shop.registry}/topics/{topic}"
         shop.offer(topic, COMPACTED | {"myelin.http.origins": origin})
         write(shop, topic, *((store, {"store": store, "card": CARD}) for store in ("Rome", "Oslo", "Bern")))
+        # The page does not retry while the broker builds its index.
+        assert value_of(shop.registry, topic, "Bern")
         browser.open(origin)
         login = json.dumps(json.dumps({"user": "crm", "password": PASSWORD}))
         assert browser.run(f"fetch('{address}/login', {{method: 'POST', credentials: 'include', body: {login}}}).then(one => one.status)") == 204
