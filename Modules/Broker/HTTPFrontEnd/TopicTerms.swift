@@ -17,6 +17,8 @@ final class TopicTerms: Sendable {
     let keyFormat: KeyFormat
     /// Whether its keys are the percent-encoded groups of an aggregate.
     let isAggregate: Bool
+    /// Whether that aggregate has yet to write its first totals.
+    let isLoading: Bool
     /// How long compaction keeps a tombstone.
     let tombstoneMilliseconds: Int64
     /// If so, anonymous requests are refused, because a forger could otherwise leave out the signature.
@@ -31,6 +33,7 @@ final class TopicTerms: Sendable {
         origins = configs[.httpOrigins, of: topic.name]
         keyFormat = KeyFormat(setting: configs[.keyFormat, of: topic.name])
         isAggregate = configs[.isAggregate, of: topic.name]
+        isLoading = configs[.isAggregateLoading, of: topic.name]
         tombstoneMilliseconds = Int64(configs[.deleteRetentionMilliseconds, of: topic.name])
         hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }

@@ -48,9 +48,12 @@ package struct OutputProtection: Sendable {
                 try counted[$0.topic]?.encryptedFields(as: $0.topic, in: registry) ?? []
             }
             barredFields = query.usedFields.filter { field in
+                // The current state of a change stream has the fields of `after`.
                 let path = field.path.map(ColumnName.field)
                 return hidden[field.source]?.bars(field) == true
-                    || encrypted[field.source].contains { $0.place.isWithin(path) }
+                    || encrypted[field.source].contains {
+                        $0.place.isWithin(path) || $0.place.isWithin(["after"] + path)
+                    }
             }.map { "\($0.topic):\($0.name)" }
         }
         masks = all.sorted()

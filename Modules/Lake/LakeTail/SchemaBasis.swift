@@ -32,10 +32,13 @@ struct SchemaBasis: Sendable {
     private func versions(around used: Set<UsedSchema>, in image: RegistryImage) -> Set<Version> {
         let own = image.contexts.flatMap { SchemaScope(topic: topic, context: $0).ownVersions(in: image) }
         let holders = own.flatMap { image.versions(withGUID: $0.guid) } + used.flatMap { $0.holders(in: image) }
-        let ownKeys = Set(own.map(\.key))
+        let (ownKeys, ownGUIDs) = (Set(own.map(\.key)), Set(own.map(\.guid)))
+        // A mere copy of an own schema, such as another topic's key of the type string, says nothing new.
         return Set(
-            image.family(of: holders.map(\.subject)).map {
-                Version(key: $0.key, id: $0.id, guid: $0.guid, isDeleted: $0.isDeleted, isOwn: ownKeys.contains($0.key))
-            })
+            image.family(of: holders.map(\.subject)).filter { ownKeys.contains($0.key) || !ownGUIDs.contains($0.guid) }
+                .map {
+                    Version(
+                        key: $0.key, id: $0.id, guid: $0.guid, isDeleted: $0.isDeleted, isOwn: ownKeys.contains($0.key))
+                })
     }
 }

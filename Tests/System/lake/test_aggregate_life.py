@@ -167,6 +167,8 @@ def test_groups_expire_until_an_edit_keeps_them_for_ever(shop: Shop, tmp_path: P
     visits = shop.topic("visits")
     shop.write(visits, {"sku": "A", "day": old}, {"sku": "A", "day": today})
     query = f"SELECT day, count(*) AS n FROM {visits} GROUP BY day"
+    monthly = f"SELECT make_date(year(day), month(day), 1) AS month, count(*) AS n FROM {visits} GROUP BY ALL"
+    assert "when the period of 'month' ends" in shop.refusal(monthly, 422, keep="7d")
     assert "Cast all but one" in shop.refusal(f"SELECT day, day + 1 AS next, count(*) AS n FROM {visits} GROUP BY ALL", 422, keep="30d")
     # The second counts from the end of the day.
     daily = Derived(shop, "daily", query, keep="1s")

@@ -2,9 +2,11 @@
 """An aggregate's output gives each group's latest row in SQL, by key and on its page, and so does any topic with its mark."""
 
 import json
+from contextlib import closing
 from urllib.parse import quote
 
 import pytest
+import requests
 
 from harness import links
 from harness.http_reads import value_of
@@ -12,7 +14,7 @@ from harness.lake.workers import sql
 from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
 from harness.portal.tenant_clients import Team, answered
-from harness.waiting import until
+from harness.waiting import PATIENCE, until
 from lake.derived import Derived
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
@@ -48,6 +50,13 @@ def test_each_group_is_found_by_its_key_and_by_its_value(portal: Portal, sold: D
 def test_a_key_is_missing_once_an_aggregate_without_rows_has_caught_up(portal: Portal, sold: Derived) -> None:
     many = Derived(sold.team, "many", f"SELECT store FROM {sold.team.name}.sales GROUP BY store HAVING count(*) > 9")
     assert value_of(portal.node.registry, many.topic, "Rome") is None
+
+
+def test_no_key_is_missing_while_no_worker_has_computed_the_totals() -> None:
+    with closing(Portal(**{"myelin.lake.concurrency": 0})) as idle:
+        team = Team(idle, "shop")
+        count = Derived(team, "count", f"SELECT count(*) AS n FROM {team.topic('sales')}")
+        until(lambda: "first totals" in requests.get(f"{idle.node.registry}/topics/{count.topic}/keys/all", timeout=PATIENCE).text)
 
 
 def test_the_name_adds_up_no_history_and_neither_does_that_of_a_filtered_copy(sold: Derived) -> None:

@@ -95,14 +95,14 @@ def test_only_committed_records_are_values_and_events(shop: Shop, topic: str) ->
             producer.begin_transaction()
             producer.produce(topic, key="K%C3%B6ln/A%2F1", value=str(units))
             assert producer.flush(PATIENCE) == 0
-            if units == 1:
-                until(lambda: "first totals" in requests.get(f"{shop.registry}/topics/{topic}/keys/all", timeout=PATIENCE).text)
-            else:
-                assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") == 1
+            assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") in (None, 1)
             end(PATIENCE)
         assert stream.values(2) == ["1", "3"]
     assert value_of(shop.registry, topic, "K%C3%B6ln/A%2F1") == 3
     assert look_up(shop.registry, topic, "K%C3%B6ln/A/1").status_code == 400
+    shop.myelin("topic", "alter", topic, "--set", "myelin.aggregate.loading=true")
+    until(lambda: "first totals" in requests.get(f"{shop.registry}/topics/{topic}/keys/Rome/A1", timeout=PATIENCE).text)
+    assert value_of(shop.registry, topic, "K%C3%B6ln/A%2F1") == 3
 
 
 def test_keys_and_values_are_read_by_their_schemas_and_binary_keys_are_never_missing(shop: Shop, topic: str) -> None:

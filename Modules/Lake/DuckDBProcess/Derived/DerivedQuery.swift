@@ -53,8 +53,10 @@ public struct DerivedQuery: Sendable {
     public var isAggregate: Bool { AggregateSplit.isAggregate(syntax) }
 
     /// The longest bucket of `time_bucket` or `date_trunc` in a column of an aggregate; zero without them.
-    public func bucketMilliseconds(ofColumn place: Int) async throws(DerivedRefusal) -> Int64 {
-        let questions = TimeBuckets.questions(aboutColumn: place, of: syntax)
+    ///
+    /// - Returns: Nil if the column is neither a field, nor a cast, nor such a bucket of a constant width.
+    public func bucketMilliseconds(ofColumn place: Int) async throws(DerivedRefusal) -> Int64? {
+        guard let questions = TimeBuckets.questions(aboutColumn: place, of: syntax) else { return nil }
         guard !questions.isEmpty else { return 0 }
         let answers = try await Self.answers(
             to: questions, count: questions.count, about: nil, by: duckDB, limits: limits)

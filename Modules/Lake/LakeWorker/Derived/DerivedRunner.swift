@@ -7,6 +7,7 @@ internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import Synchronization
 internal import Tenancy
 
@@ -33,7 +34,9 @@ actor DerivedRunner {
     /// The same for an aggregate without new records, whose next claim loads all its groups.
     private static let idleClaimRenewal = Duration.seconds(86_400)
     private static let sliceByteCounts = (64 << 10)...(16 << 20)
-    /// A slower fetch or commit, as under a quota, makes slices smaller, so that no transaction times out.
+    /// Of the groups that an aggregate publishes or deletes in one transaction.
+    private static let pageByteCounts = (64 << 10)...(4 << 20)
+    /// A slower fetch or commit, as under a quota, makes slices and pages smaller, so that no transaction times out.
     private static let transferTimeMax = Duration.seconds(4)
     /// Limits the writes of a query that has dead letters. A query has further rounds for longer after its last record.
     private static let outcomeInterval = Duration.seconds(10)
@@ -55,7 +58,7 @@ actor DerivedRunner {
     /// Whether the last round has read all that the input had. The worker then begins one for any new record.
     private var wasCaughtUp = false
     private var renewAt: Instant
-    private var sliceByteCount = 1 << 20
+    private var sliceByteCount = 1 << 20, pageByteCount = 1 << 20
     /// Of a slice. It falls if the states of an aggregate are large, because even one batch may have too many groups.
     private var recordCountMax = Int.max
     /// The committed records with an outcome that the status does not count yet, and the dead letters among them.
@@ -139,7 +142,9 @@ actor DerivedRunner {
         try await tombstones?.note(partitions.offsets)
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        if await aggregate?.isStale == false || !isAggregate || own.isEmpty { hasStarted = true }
+        let hasAllRows = await aggregate?.isStale == false
+        if hasAllRows { try await endLoading(of: ends.output) }
+        if hasAllRows || !isAggregate || own.isEmpty { hasStarted = true }
         let needsMaintenance = await aggregate?.needsMaintenance() == true
         wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
         return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt) : .behind
@@ -298,10 +303,23 @@ actor DerivedRunner {
     ) async throws {
         let mark = try await protection.mark()
         guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
-        try await change(aggregate, stamper, versions, mark, ends, rights) { [sliceByteCount] in
-            try await aggregate.maintain($0, byteCountMax: sliceByteCount)
+        let (began, byteCount) = (tools.now, pageByteCount)
+        defer {
+            let next = tools.now - began > Self.transferTimeMax ? byteCount / 8 : 2 * byteCount
+            pageByteCount = min(max(next, Self.pageByteCounts.lowerBound), Self.pageByteCounts.upperBound)
+        }
+        try await change(aggregate, stamper, versions, mark, ends, rights) {
+            try await aggregate.maintain($0, byteCountMax: byteCount)
         }
         activeAt = tools.now
+    }
+
+    /// From now on, the brokers answer that a key is missing.
+    private func endLoading(of output: Admin.TopicDescription) async throws {
+        let name = TopicSetting.isAggregateLoading.name
+        guard output.setting(name)?.lowercased() == "true" else { return }
+        try await context.source.brokers.removeSetting(name, of: output.name)
+        await facts.expire()
     }
 
     /// Takes a step that changes the groups. They are of no further use if it fails.

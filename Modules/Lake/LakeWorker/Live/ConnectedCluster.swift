@@ -98,6 +98,14 @@ package struct ConnectedCluster: SourceBrokers {
         try await admin.partitions(of: topics)
     }
 
+    package func removeSetting(_ name: String, of topic: String) async throws(RPCError) {
+        let removal = Admin.ConfigAlteration.with {
+            $0.name = name
+            $0.operation = .delete
+        }
+        _ = try await admin.alterTopic(topic, configs: [removal])
+    }
+
     package func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription] {
         try await admin.call(Admin.transactionDescribe, .with { $0.transactionalIDs = ids }).transactions
     }

@@ -31,6 +31,8 @@ package protocol SourceBrokers: Sendable {
     func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription]
     /// Throws `.notFound` if one of the topics does not exist.
     func partitions(of topics: [String]) async throws(RPCError) -> [Admin.PartitionInfo]
+    /// Gives the topic the cluster's default for a setting.
+    func removeSetting(_ name: String, of topic: String) async throws(RPCError)
     func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription]
     func linkStatus(_ request: Admin.LinkStatusRequest) async throws(RPCError) -> Admin.LinkStatusResponse
     func announceCopies(_ request: Admin.CopyAnnounceRequest) async throws(RPCError) -> Admin.CopyAnnounceResponse

@@ -30,6 +30,8 @@ struct BrokersPort: SourceBrokers, RegistrySource {
         return try await call { names.map($0.cluster.describe) }
     }
 
+    func removeSetting(_ name: String, of topic: String) { preconditionFailure("no table removes \(name)") }
+
     func partitions(of topics: [String]) async throws(RPCError) -> [Admin.PartitionInfo] {
         try await call { $0.cluster.partitions }
     }

@@ -124,5 +124,6 @@ final class ClusterPort: SourceBrokers, RegistrySource, @unchecked Sendable {
     func announceCopies(_ request: Admin.CopyAnnounceRequest) -> Admin.CopyAnnounceResponse { unexpected() }
     func forgetCopies(_ request: Admin.LinkForgetRequest) -> [Admin.TopicCopyInfo] { unexpected() }
     func erasures(_ ids: [String]) -> [Admin.ErasureDescription] { unexpected() }
+    func removeSetting(_ name: String, of topic: String) { unexpected() }
     func confirmErasure(_ request: Admin.ErasureConfirmRequest) { unexpected() }
 }

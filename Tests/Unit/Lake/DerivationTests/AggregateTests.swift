@@ -202,10 +202,14 @@ struct AggregateTests {
             ("hour FROM (SELECT DATE_TRUNC('HOUR', t) AS hour FROM shop.sales)", 3_600),
             ("time_bucket('2 months', t) FROM shop.sales", 62 * 86_400),
             ("t FROM shop.sales WHERE t = date_trunc('day', t)", 0),
-        ] as [(String, Int64)])
-    func buckets(selection: String, seconds: Int64) async throws {
+            ("epoch_ms(t)::date AS day FROM shop.sales", 0),
+            ("make_date(year(t), month(t), 1) FROM shop.sales", nil),
+            ("t FROM (SELECT to_timestamp(epoch(t) // 3600 * 3600) AS t FROM shop.sales)", nil),
+            ("time_bucket(width, t) FROM shop.sales", nil),
+        ] as [(String, Int64?)])
+    func buckets(selection: String, seconds: Int64?) async throws {
         let query = try await Totals.parse("SELECT count(*), \(selection) GROUP BY ALL")
-        #expect(try await query.bucketMilliseconds(ofColumn: 1) == seconds * 1_000)
+        #expect(try await query.bucketMilliseconds(ofColumn: 1) == seconds.map { $0 * 1_000 })
     }
 
     @Test("a row that cannot be computed stops the query, without a value in the message")

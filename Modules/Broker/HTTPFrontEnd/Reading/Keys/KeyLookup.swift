@@ -9,6 +9,7 @@ internal import Primitives
 internal import RecordBatch
 internal import RecordText
 internal import SchemaRegistry
+internal import Settings
 internal import Shard
 internal import Text
 internal import Transport
@@ -68,10 +69,6 @@ struct KeyLookup {
         while leaders.loop.now < deadline {
             let ends = try await leaders.offsets(
                 at: .latest, in: admission.view.topic, as: Leaders.broker, withinMilliseconds: left)
-            // An aggregate commits a transaction to its output once it has caught up, even if it has no rows.
-            guard !admission.view.terms.isAggregate || ends.contains(where: { $0?.offset != .zero }) else {
-                throw ReaderRefusal(503, "The aggregate has not computed its first totals yet.")
-            }
             try await index.reach(ends, withinMilliseconds: left)
             let finding = try index.find(key)
             guard let (name, entry) = finding.match, !entry.isTombstone, entry != gone else {
@@ -99,6 +96,9 @@ struct KeyLookup {
         )
     }
 
+    private static let loading = ReaderRefusal(
+        503, "The aggregate has not written all its first totals yet, as \(TopicSetting.isAggregateLoading.name) says.")
+
     /// A masked reader must not learn whether a key that it may not see exists, neither by the status nor by the time.
     private func absence(
         of key: RequestedKey, _ finding: KeyIndex.Finding, in index: KeyIndex, _ admission: ReaderAdmission,
@@ -118,6 +118,7 @@ struct KeyLookup {
             return ReaderRefusal(400, "The topic has keys of several forms. Did you mean \(spelling)?")
         }
         let doubt = finding.match == nil ? key.doubt(among: finding.forms, format: admission.view.terms.keyFormat) : nil
+        guard !admission.view.terms.isLoading else { return doubt ?? Self.loading }
         return doubt ?? ReaderRefusal(404, "The topic has no value for this key.")
     }
 

@@ -46,10 +46,8 @@ package struct ApplicationCalls: Sendable {
         return Writer(transactionalID, id: response.producerID, epoch: response.producerEpoch)
     }
 
-    /// Call it once for each partition of a transaction, because it numbers the records from 0. Without batches, the
-    /// partition gets only the transaction's marker.
+    /// Call it once for each partition of a transaction, because it numbers the records from 0.
     func produce(_ batches: [BatchBuilder], to partition: TopicPartition, as writer: Writer) async throws {
-        guard !batches.isEmpty else { return try await add(partition, as: writer) }
         var producer = writer.producer
         for var batch in batches {
             batch.producer = producer
@@ -60,20 +58,6 @@ package struct ApplicationCalls: Sendable {
             try await call(request, version: 12, at: .leader(partition)) {
                 $0.responses.first?.partitionResponses.first?.errorCode
             }
-        }
-    }
-
-    private func add(_ partition: TopicPartition, as writer: Writer) async throws {
-        var topic = AddPartitionsToTxnRequest.TopicV3()
-        topic.name = partition.topic
-        topic.partitions = [partition.partition.rawValue]
-        var request = AddPartitionsToTxnRequest()
-        request.v3AndBelowTransactionalID = writer.transactionalID
-        request.v3AndBelowProducerID = writer.producer.id.rawValue
-        request.v3AndBelowProducerEpoch = writer.producer.epoch.rawValue
-        request.v3AndBelowTopics = [topic]
-        try await call(request, version: 3, at: .transactionCoordinator(writer.transactionalID)) {
-            $0.resultsByTopicV3AndBelow.first?.resultsByPartition.first?.partitionErrorCode
         }
     }
 

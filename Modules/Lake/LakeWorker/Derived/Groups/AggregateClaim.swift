@@ -199,30 +199,24 @@ actor AggregateClaim {
     private func commit(_ changes: GroupChanges, _ outputs: [Int32: PartitionOutput], _ means: Means) async throws {
         checkpoint.groups = await table.summary
         checkpoint.positions = await partitions.positions.merging(outputs.mapValues(\.next)) { $1 }
-        let (output, now) = (means.ends.output, tools.wallClock)
-        // While the output's log is empty, the brokers tell lookups that the first totals are still to come.
-        let marksOutput = await !table.isStale && output.partitions.allSatisfy { $0.lastStableOffset == .zero }
-        let writesOutput = !changes.rows.isEmpty || marksOutput
-        guard checkpoint != committed || writesOutput || !changes.states.isEmpty || !outputs.isEmpty,
+        guard checkpoint != committed || !changes.rows.isEmpty || !changes.states.isEmpty || !outputs.isEmpty,
             let state = means.ends.state
         else { return }
+        let (output, now) = (means.ends.output, tools.wallClock)
         let stamper = means.stamper.groupStamper(at: now)
         func headers(of key: SharedBytes) -> [RecordHeader] {
             guard let stamper, key != GroupTable.checkpointKey else { return [] }
             return stamper.headers(ofGroup: key) { GroupKey.part($0, of: key) }
         }
-        func batches(of changes: [GroupChanges.Change], byteCountMax: Int) -> [BatchBuilder] {
-            GroupChanges.batches(of: changes, at: now, byteCountMax: byteCountMax, headers: headers)
-        }
-        var written = [
-            Self.partition(of: state): batches(
-                of: changes.states + [try checkpoint.change], byteCountMax: SliceRouting.byteCountMax(in: state))
-        ]
-        if writesOutput {
-            written[Self.partition(of: output)] = batches(
-                of: changes.rows, byteCountMax: min(Self.rowBatchByteCount, SliceRouting.byteCountMax(in: output)))
-        }
-        try await partitions.commitAll(outputs, with: written, through: means.calls, if: means.confirm)
+        let states = GroupChanges.batches(
+            of: changes.states + [try checkpoint.change], at: now, byteCountMax: SliceRouting.byteCountMax(in: state),
+            headers: headers)
+        let rows = GroupChanges.batches(
+            of: changes.rows, at: now, byteCountMax: min(Self.rowBatchByteCount, SliceRouting.byteCountMax(in: output)),
+            headers: headers)
+        try await partitions.commitAll(
+            outputs, with: [Self.partition(of: state): states, Self.partition(of: output): rows], through: means.calls,
+            if: means.confirm)
         tools.counters.withLock { $0[derived].recordCount += Int64(changes.rows.count) }
         // From now on, a state topic without a checkpoint has lost it.
         if exchange(&committed, with: checkpoint) == nil {

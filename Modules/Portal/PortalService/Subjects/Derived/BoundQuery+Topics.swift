@@ -35,6 +35,7 @@ extension BoundQuery {
         state.name = stateTopic
         state.description = "The groups of \(derived.topic), as its query keeps them."
         output.settings[TopicSetting.isAggregate.name] = "true"
+        output.settings[TopicSetting.isAggregateLoading.name] = "true"
         return [output, letters, state]
     }
 }

@@ -31,7 +31,13 @@ extension DerivedAggregate {
         guard let keep else { return }
         let place = aggregate.keyColumns[try Self.placeOfTime(among: keys)]
         let time = analysis.columns[place]
-        let bucket = try await query.bucketMilliseconds(ofColumn: place)
+        guard let bucket = try await query.bucketMilliseconds(ofColumn: place) else {
+            throw TenancyRefusal.invalid(
+                field: "keep",
+                "needs to know when the period of '\(time.name)' ends. Compute that column with time_bucket or "
+                    + "date_trunc and a constant width, or with a cast to DATE",
+                validValue: DerivedAggregateView.forever)
+        }
         expiry = Expiry(
             column: time.name, milliseconds: keep,
             bucketMilliseconds: max(bucket, time.typeName == "DATE" ? Milliseconds.day : 0))

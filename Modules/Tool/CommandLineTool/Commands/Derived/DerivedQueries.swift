@@ -92,7 +92,7 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
         let warnings = created.warnings
         // The next command of a script may read the totals.
         let deadline = ContinuousClock.now + .seconds(10)
-        while created.aggregate != nil, created.state == .starting, .now < deadline {
+        while created.aggregate != nil, [.starting, .held].contains(created.state), .now < deadline {
             try await Task.sleep(for: .milliseconds(100))
             guard let now = try? await portal.verbatim(derived.call(DerivedEndpoints.show)) else { break }
             created = now

@@ -135,6 +135,9 @@ struct SubscriptionSender {
         }
         // A record's name refers to the committed position.
         try await cursor.commit()
+        if case .late = outcome {
+            await pause(because: "The records take over a second from the brokers to a request.")
+        }
         guard case .failed(let failure, let record) = outcome else { return }
         let what = record.map { "Record \($0.partition)/\($0.to - 1) was" } ?? "Records were"
         await pause(because: "\(what) not delivered: \(failure.reason).", at: record, until: failure.pausedUntil)
