@@ -137,7 +137,9 @@ private struct PreviewOutcome: Sendable {
         await engine.rest()
         let table = try GroupTable()
         _ = try await table.add([groups.initialGroups()] + partials, after: nil, publishes: false, by: groups)
-        while await table.isStale { rows += try await table.publish(by: groups).rows.compactMap(\.value) }
+        while await table.isStale {
+            rows += try await table.publish(by: groups, byteCountMax: .max).rows.compactMap(\.value)
+        }
     }
 }
 
