@@ -65,7 +65,8 @@ def test_it_is_previewed_created_edited_replayed_and_deleted(shop: Shop) -> None
 
     stock = Derived(shop, "stock", shop.stock())
     reaches(stock, "units", {"A": 7, "B": 2})
-    view = until(lambda: (view := stock.show()).get("lag") == 0 and view["aggregate"].get("groups") == 2 and view, facts=stock.show)
+    assert stock.reaches("running")["aggregate"]["groups"] == 2
+    view = until(lambda: (view := stock.show()).get("lag") == 0 and view, facts=stock.show)
     assert (view["aggregate"]["inputs"], view["aggregate"]["keyColumns"]) == ([shop.deliveries, shop.sales], ["sku"])
     until(lambda: shop.account.get(f"topics/{stock.topic}/table").json().get("retentionDays") == 1, "the output has its table")
 

@@ -31,7 +31,8 @@ extension Lake {
         if let storage = try rows.workers.storage(topic.name, in: topic.environment) { return storage.reason }
         if let obstacle = topic.obstacle(toLakeIn: region) { return obstacle }
         if head.custody[owes: .fork] || head.custody[owes: .history] {
-            return "it is being moved to a new folder, after a failover or a restore"
+            return "it is being moved to a new folder, after a failover or a restore. If that lasts, "
+                + "'myelin table describe \(topic.name)' tells why"
         }
         guard head.metadataFile != nil || entry.isCurrentState && head.committedAt != nil else { return nil }
         if let loss = entry.openLoss {

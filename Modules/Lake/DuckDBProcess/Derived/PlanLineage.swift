@@ -205,7 +205,9 @@ struct PlanLineage {
         if focus == .numbers {
             uses.addCondition(on: Origin(from: groups.filter { !outerValues.contains($0) }).sources)
         }
-        let counted = Origin(from: input.columns.filter { focus == .everything && $0.copied?.id != Self.rowID })
+        // The number of a group's records says nothing about their other fields, but that of a list's elements does.
+        let countedColumns = allowsAggregates && readsStream(input) && !unnests ? groups : input.columns
+        let counted = Origin(from: countedColumns.filter { focus == .everything && $0.copied?.id != Self.rowID })
         let values = try origins(of: node.list("expressions"), on: input).map { $0.sources.isEmpty ? counted : $0 }
         return groups + combining(values, over: input)
             + node.list("grouping_functions").map { _ in Origin(from: groups) }

@@ -140,9 +140,11 @@ actor DerivedRunner {
         }
         if let failure = await partitions.takeFailure() { throw failure }
         try await tombstones?.note(partitions.offsets)
+        let hasAllRows = await aggregate?.isStale == false
+        // Whoever sees that it runs also sees how many groups it has.
+        if hasAllRows, !hasStarted { reportAt = tools.now }
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        let hasAllRows = await aggregate?.isStale == false
         if hasAllRows { try await endLoading(of: ends.output) }
         if hasAllRows || !isAggregate || own.isEmpty { hasStarted = true }
         let needsMaintenance = await aggregate?.needsMaintenance() == true

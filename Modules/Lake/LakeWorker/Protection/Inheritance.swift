@@ -10,6 +10,7 @@ internal import MyelinClient
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
+internal import Settings
 internal import Tenancy
 
 /// Copies the rows of the table that this one continues, a day at a time. It only reads that table's folder.
@@ -31,9 +32,11 @@ struct Inheritance {
     func run() async throws {
         if let error = round.topic.partitions.lazy.compactMap(\.error).first { throw error }
         guard let heritage = round.head.custody.heritage, let source = try await source(heritage) else {
-            // A standby with a lake of its own begins with what its topic has.
-            guard round.head.custody.heritage?.lakeURL != "\(round.tools.location)", round.head.metadataFile == nil
-            else {
+            // A standby with a lake of its own begins with what its topic has. So does the table of an aggregate, whose
+            // topic has all its groups.
+            let hasOtherLake = round.head.custody.heritage?.lakeURL != "\(round.tools.location)"
+            let isAggregate = round.setting(TopicSetting.isAggregate.name)?.lowercased() == "true"
+            guard hasOtherLake || isAggregate, round.head.metadataFile == nil else {
                 throw ObjectStoreFault(.missing, "the folder of the table that this one continues is gone")
             }
             try await returnToOwnFolder()

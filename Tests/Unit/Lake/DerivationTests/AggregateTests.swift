@@ -154,6 +154,12 @@ struct AggregateTests {
         }
     }
 
+    @Test("a count is made from its groups, and not from the fields of other totals")
+    func countLineage() async throws {
+        let totals = try await totals("SELECT store, count(*) AS n, sum(price) AS paid FROM shop.sales GROUP BY ALL")
+        #expect(totals.analysis.columns.map { $0.sources.flatMap(\.path) } == [["store"], ["store"], ["price"]])
+    }
+
     @Test("a sum keeps all its digits")
     func digits() async throws {
         let record = #"{"x":12345678901234567890123.123456789}"#

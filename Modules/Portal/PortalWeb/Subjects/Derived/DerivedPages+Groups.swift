@@ -42,7 +42,7 @@ extension DerivedPages {
         let expiry = aggregate.keepMilliseconds.map { "each kept for \(Wording.duration(milliseconds: $0))" }
         return Fact(
             fact: "Groups", figure: aggregate.groups.map(Wording.grouped) ?? "Unknown",
-            meaning: aggregate.groups == nil ? "not counted yet" : expiry ?? "with or without a row")
+            meaning: aggregate.groups == nil ? "not counted yet" : expiry ?? "including any that HAVING hides")
     }
 
     /// - Parameter key: That of a group which has a row.
