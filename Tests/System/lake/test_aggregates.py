@@ -5,6 +5,7 @@ import json
 import math
 import os
 import random
+import secrets
 import signal
 import time
 from collections.abc import Callable, Iterable
@@ -16,11 +17,11 @@ import pytest
 
 from harness import links
 from harness.chance import choose_seed
-from harness.lake.workers import PROMPT, Worker
+from harness.lake.workers import PROMPT, Worker, produce
 from harness.portal.api import Portal
 from harness.portal.regions import SitePortal
-from harness.portal.tenant_clients import Team
-from harness.restoring import QUICK
+from harness.portal.tenant_clients import Team, answered
+from harness.restoring import QUICK, TIERED, Platform
 from harness.waiting import briefly, until
 from lake.derived import Derived, Row, Source, committed, run_once
 
@@ -208,3 +209,32 @@ def test_so_they_do_after_kills_of_workers_and_brokers_and_a_failover(own_site: 
     SitePortal(new).serve([shop.team], [shop.writer, *readers])
     model.write()
     model.check(tmp_path)
+
+
+@pytest.mark.long
+def test_totals_and_their_table_continue_after_a_restore_that_loses_the_lake(tmp_path: Path) -> None:
+    (tmp_path / "key").write_text(secrets.token_hex(32))
+    settings = QUICK | PROMPT | {"myelin.store.url": f"file://{tmp_path}/store", "myelin.snapshot.key.file": tmp_path / "key"}
+    with closing(Platform(settings=settings).start()) as lost, closing(Platform(settings=settings)) as node:
+        team = Team(lost, "shop")
+        sales = team.topic("sales", settings=TIERED)
+        produce(lost.bootstrap, sales, ['{"store": "Rome", "qty": 2}'])
+        sold = Derived(team, "sold", f"SELECT store, sum(qty) AS units FROM {sales} GROUP BY store")
+        sold.reaches("running")
+        answered(team.account.call("PUT", f"topics/{sold.topic}/table", {"lagSeconds": 1, "current": True}))
+        until(lambda: team.account.get(f"topics/{sold.topic}/table").json().get("records") == 1, "the table has a file", sold.show)
+        # The restored state is behind the restored input.
+        lost.myelin("tier", "flush")
+        produce(lost.bootstrap, sales, ['{"store": "Rome", "qty": 3}'])
+        lost.myelin("tier", "flush", sales)
+        lost.myelin("cluster", "snapshot")
+        lost.kill()
+
+        node.start()
+        until(lambda: node.myelin("cluster", "restore", "--yes", check=False).returncode == 0, "the lost node's lease has ended")
+        team.account.url = f"http://127.0.0.1:{node.portal_port}/api/v1"
+        produce(node.bootstrap, sales, ['{"store": "Rome", "qty": 4}'])
+
+        def answer() -> Row:
+            return team.account.post("sql", {"query": f"FROM {sold.topic}"}).json()
+        until(lambda: answer().get("rows") == [["Rome", 9]], facts=lambda: (answer(), sold.show()))

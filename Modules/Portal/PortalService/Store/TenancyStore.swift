@@ -19,6 +19,7 @@ package struct TenancyStore: Sendable {
     private let monitor: HealthMonitor
     let logger: Logger
     let standing = Standing()
+    private let decoded = DecodedRows()
     /// Whether a change can be the decision of the current request, to which its `ChangeTerms` apply.
     var heedsTerms = true
 
@@ -60,8 +61,8 @@ package struct TenancyStore: Sendable {
     func readWhileStandingBy<Value: Sendable>(
         _ body: @escaping @Sendable (StoredRows) throws -> Value
     ) async throws -> Value {
-        try await table.read { [standing, clock, features] in
-            try body(StoredRows(rows: $0, now: clock.now, features: features, home: standing.home))
+        try await table.read { [standing, clock, features, decoded] in
+            try body(StoredRows(rows: $0, now: clock.now, features: features, home: standing.home, decoded: decoded))
         }
     }
 
@@ -184,9 +185,12 @@ package struct StoredRows: WalkableRows {
     package let now: Timestamp
     package let features: [any FeatureRules]
     package var home: RowHome?
+    var decoded: DecodedRows?
 
     package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? {
-        try rows.document(R.kind, id).map { try Self.decode(type, $0) }
+        func decode() throws -> R? { try rows.document(R.kind, id).map { try Self.decode(type, $0) } }
+        guard let decoded else { return try decode() }
+        return try decoded.row(id, at: rows.mark, decode: decode)
     }
 
     package func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {

@@ -73,7 +73,6 @@ struct BoundInput: Sendable {
         throw .conflict(
             .needsState,
             "the rows of \(named.topic.name) change, so a total would count each version. Query \(table)"
-                + "\(isAggregate ? "" : "_current") with `myelin sql`, or run it in Flink: "
-                + "`myelin flink script TEAM.NAME 'QUERY'`")
+                + "\(isAggregate ? "" : "_current") with `myelin sql`")
     }
 }
