@@ -4,7 +4,7 @@
     Benchmarks/run aggregates [--node DIR] [--records N] [--groups N] [--seconds N] [--heap-mebibytes N] [PART...]
 
     myelin      a backlog of --records JSON records in --groups groups, until a consumer has all totals
-    flink       the same through the script of `myelin flink script`, with its state in RocksDB
+    flink       the same as a plain Flink job, with its state in RocksDB
     flink-heap  the same with the state on the heap
     lookup      the median time of a GET for one of the keys
     delay       at 1,000 records a second, the median time from a produce until a GET shows the changed total
@@ -18,6 +18,7 @@ import http.client
 import json
 import os
 import random
+import re
 import statistics
 import subprocess
 import sys
@@ -147,6 +148,18 @@ def myelin(sales: Sales) -> bool:
     return sales.totals[1] >= 50_000
 
 
+def plain_job(script: str, settings: dict[str, str]) -> str:
+    """The query as a user of Flink would write it, between the tables of `myelin flink script`.
+
+    That script also reads names in other letter cases, which would cost Flink more CPU time.
+    """
+    source, sink = re.findall(r"^CREATE TABLE (\S+)", script, re.MULTILINE)
+    tables = re.sub(r"`_value_bytes` BYTES,\n.*", "store STRING, sku STRING, qty BIGINT,", script.partition("\nINSERT INTO ")[0])
+    return (
+        tables.replace("'value.format' = 'raw'", "'value.format' = 'json'") + f"\n{flink_runner.statements(settings)}"
+        f"INSERT INTO {sink} SELECT store, sku, sum(qty), count(*), store || '/' || sku FROM {source} GROUP BY store, sku;\n")
+
+
 def flink(sales: Sales, name: str, backend: str) -> bool:
     """One JVM has the job manager and the task manager. Its start and its planning count."""
     team = sales.bench.team
@@ -155,7 +168,7 @@ def flink(sales: Sales, name: str, backend: str) -> bool:
     with tempfile.TemporaryDirectory(prefix="myelin-flink-") as folder:
         classes = flink_runner.compiled(flink_runner.PACKAGES, Path(folder))
         settings = FLINK_TUNING | {"state.backend.type": backend, "execution.checkpointing.dir": Path(folder, "checkpoints").as_uri()}
-        Path(folder, "job.sql").write_text(job["text"].replace("\nINSERT INTO ", f"\n{flink_runner.statements(settings)}INSERT INTO ", 1))
+        Path(folder, "job.sql").write_text(plain_job(job["text"], settings))
         command = ["java", f"-Xmx{sales.options.heap_mebibytes}m", "-XX:+UseParallelGC", f"-Djava.io.tmpdir={folder}", "-cp", classes,
                    "FlinkRunner", "job.sql"]
         with subprocess.Popen(command, cwd=folder) as process:
