@@ -55,9 +55,9 @@ struct DerivedPlanner: SubjectService {
     @Given var recordService: RecordService
     @Given var sqlService: SQLService
 
-    func bind(_ request: Request) async throws -> BoundQuery { try await binding(request) { bound, _ in bound } }
-
     /// Runs `use` within the turn that binding has taken, and words DuckDB's faults for the caller.
+    ///
+    /// - Throws: Also `DerivedRefusal.needsState`, to which the caller adds the way out.
     func binding<Value>(_ request: Request, _ use: (BoundQuery, QuerySlot) async throws -> Value) async throws -> Value
     {
         _ = try await store.read { try $0.tenant(request.tenant, for: request.account, as: .developer) }
@@ -68,7 +68,7 @@ struct DerivedPlanner: SubjectService {
             defer { slot.release() }
             return try await use(bind(request, during: slot), slot)
         } catch DerivedRefusal.needsState(let feature) {
-            throw await FlinkPlanner(planner: self).refusal(of: feature, for: request)
+            throw DerivedRefusal.needsState(feature)
         } catch {
             throw refusal(for: error, in: request.cluster)
         }

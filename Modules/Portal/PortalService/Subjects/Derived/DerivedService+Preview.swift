@@ -27,7 +27,7 @@ extension DerivedService {
         let request = DerivedPlanner.Request(
             query: trial.query, key: trial.key, tenant: tenant, output: "\(tenant).preview",
             cluster: try self.environment(environment), account: account, anonymous: trial.anonymous)
-        return try await planner.binding(request) { bound, slot in
+        return try await binding(request) { bound, slot in
             await audit(bound.definition, request, from: host)
             let outcome = try await run(bound, for: request, during: slot)
             // The bill for the lookups is no change that the audit log has to name.

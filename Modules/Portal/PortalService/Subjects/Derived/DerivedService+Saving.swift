@@ -16,7 +16,7 @@ extension DerivedService {
             return try await prepared(earlier)
         }
         let request = try request(for: new, of: tenant, in: environment, by: account)
-        let bound = try await planner.bind(request)
+        let bound = try await bind(request)
         try await tenantService.claimName(of: tenant, in: request.cluster, by: account)
         let decision = try await creation(of: bound, request).decision
         let notes = try await keepLookups(of: bound, request)
@@ -34,7 +34,7 @@ extension DerivedService {
             try $0.derived.named(name, of: tenant, in: cluster.name, for: account, as: .developer)
         }
         request.present = present
-        let bound = try await planner.bind(request)
+        let bound = try await bind(request)
         let restart = try await restart(of: present, as: bound, in: request.cluster)
         let decision = try await change(of: present, to: bound, from: restart, accepting: edit.acceptLoss, request)
         // This comes first, so that the present query keeps running if the readers of a product are owed notice.
@@ -62,7 +62,7 @@ extension DerivedService {
         request.present = try await store.read { [cluster = request.cluster] in
             try $0.derived.named(new.name, of: tenant, in: cluster.name)
         }
-        let bound = try await planner.bind(request)
+        let bound = try await bind(request)
         guard let present = request.present else {
             return DerivedCheck(bound, notes: try await creation(of: bound, request).derived.startWarnings)
         }
