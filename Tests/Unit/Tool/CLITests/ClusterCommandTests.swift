@@ -359,6 +359,25 @@ struct ClusterCommandTests {
             #expect(node.read(\.stopped) == [NodeID(1), NodeID(2), NodeID(3)])
             #expect(done.errors.contains("broker 3 is back and in sync after"))
             #expect(done.output.contains("6 of 6 nodes compared") && done.output.contains("upgrade --finalize"))
+            #expect(done.output.contains("the leaders are balanced after 1 election\n"))
+            #expect(node.read(\.elections).map(\.type) == [.preferred])
+        }
+    }
+
+    @Test("a restart fails if it cannot balance the leaders, and says how to do that without restarting again")
+    func restart() async throws {
+        try await ScriptedNode.with { node in
+            node.change {
+                $0.cluster.brokers.removeLast(2)
+                $0.election.error = RPCError(.invalidRequest, "orders-0: broker 1 is not in sync")
+            }
+            let arguments = ["cluster", "restart", "--only", "brokers", "--cluster", node.address]
+            #expect(await tool(arguments + ["--dry-run"]).output == "would restart broker 1 on b1\n")
+            #expect(node.read(\.elections).isEmpty)
+            let run = await tool(arguments + ["--yes"])
+            #expect(run.status == .failure && node.read(\.stopped) == [NodeID(1)])
+            #expect(run.output.contains("the leaders are not balanced: orders-0: broker 1 is not in sync\n"))
+            #expect(run.output.contains("myelin partition elect-leader --all") && !run.output.contains("upgrade"))
         }
     }
 

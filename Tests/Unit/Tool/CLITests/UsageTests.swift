@@ -129,7 +129,7 @@ struct UsageTests {
         ["retire", "advance"], ["retire", "keep"], ["retire", "restore"], ["retire", "purge"],
         ["tier", "status"], ["tier", "flush"], ["tier", "check"], ["tier", "verify"], ["tier", "list"],
         ["tier", "purge"], ["topic", "restore"], ["cluster", "snapshot"], ["cluster", "restore"],
-        ["cluster", "wait"], ["cluster", "ok-to-stop"], ["deploy", "init"], ["support-bundle"],
+        ["cluster", "restart"], ["cluster", "wait"], ["cluster", "ok-to-stop"], ["deploy", "init"], ["support-bundle"],
         ["certs", "revoked"], ["cluster", "security"], ["cluster", "security", "show"],
         ["cluster", "security", "lower"], ["connector", "put"], ["connector", "validate"], ["worker", "register"],
         ["derived", "preview"], ["derived", "create"], ["derived", "edit"], ["derived", "replay"],

@@ -4,22 +4,14 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
-import Settings
 import WireProtocol
 
 struct ClusterUpgrade: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
-        commandName: "upgrade", abstract: "Performs a rolling restart or upgrade without downtime.",
+        commandName: "upgrade", abstract: "Performs a rolling upgrade without downtime.",
         discussion: """
-            Install the new version on every machine first. Controllers come first, the active one last of them, then \
-            brokers, then portals. Before each node, no partition must have been under-replicated and the quorum complete for 3 s; \
-            after it, waits until it has started again and is in sync. Stops at the first node that does not come back; run the \
-            same command again to continue. After Ctrl-C the node that is being restarted still comes back, and no \
-            other is touched.
-
-            --restart-command is run by /bin/sh with {role}, {id} and {host} replaced, without a terminal: it cannot ask for a \
-            password. Without it, brokers are asked to stop and their supervisor must start them again; controllers and portals \
-            cannot be asked, so it takes --only brokers.
+            Install the new version on every machine first. The nodes restart as in 'myelin cluster restart', whose help \
+            explains the order and --restart-command.
 
             At the end it compares the builds of all nodes. When they run the new one, --finalize raises the features. Until then, going back is installing the old \
             version and running the command again. After --finalize, run --rollback first. It is refused if the \
@@ -39,14 +31,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
               myelin cluster upgrade --finalize
             """)
 
-    @Option(help: ArgumentHelp("Restarts one node.", valueName: "command"))
-    var restartCommand: String?
-
-    @Option(help: "Restart these only.")
-    var only: UpgradeScope?
-
-    @Option(help: ArgumentHelp("How long one node may take.", valueName: "duration"))
-    var timeout = DurationArgument(milliseconds: 300_000)
+    @OptionGroup var restart: RestartOptions
 
     @Flag(help: "Raise every feature to the highest level that all nodes can; restart nothing.")
     var finalize = false
@@ -59,7 +44,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
 
     func validate() throws {
         if finalize, rollback { throw ValidationError("Give one of --finalize and --rollback") }
-        if finalize || rollback, restartCommand != nil || only != nil {
+        if finalize || rollback, restart.restartCommand != nil || restart.only != nil {
             throw ValidationError("--finalize and --rollback restart nothing: omit --restart-command and --only")
         }
     }
@@ -67,41 +52,10 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
         if finalize || rollback { return try await changeLevels(info, node, context) }
-        if let refusal = info.metadataLevel.flatMap({ MetadataFeature.refusal(ofClusterAt: $0) }) {
-            throw Failure(refusal)
+        let (restarts, outcome) = try await restart.run(info, node, confirmation, common.connection, in: context) {
+            await UpgradeOutcome(asking: $0)
         }
-        var nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
-        // Without a command the brokers can still be restarted, and the verdict names the portals that stay behind.
-        if only == .portals || only == nil && (restartCommand != nil || confirmation.validateOnly) {
-            nodes += UpgradePlan.portals(in: try await node.client.nodeReports())
-        }
-        if confirmation.validateOnly {
-            let report = UpgradeReport(nodes: nodes, steps: [], outcome: nil, connection: common.connection)
-            return try context.show(report, as: common.output)
-        }
-        if restartCommand == nil, let other = nodes.first(where: { $0.role != .broker }) {
-            throw Failure.usage(
-                "\(other) cannot be asked to restart",
-                advice: [
-                    "Say how with --restart-command, or restart the \(other.role)s by hand and add --only brokers."
-                ])
-        }
-        try context.confirm(
-            [
-                "This restarts \(nodes.map(\.description).joined(separator: ", ")) of \(node.address.text), one after "
-                    + "the other."
-            ], "Restart them?", unless: confirmation.yes || nodes.isEmpty)
-        let roster = try Roster(node.client, info, at: node.address)
-        let restart = RollingRestart(
-            roster: roster, context: context, connection: common.connection, restartCommand: restartCommand,
-            timeout: .milliseconds(timeout.milliseconds))
-        let result: Result<[RollingRestart.Step], any Error>
-        do { result = .success(try await restart.run(nodes)) } catch { result = .failure(error) }
-        var outcome: UpgradeOutcome?
-        if case .success = result { outcome = await UpgradeOutcome(asking: roster) }
-        await roster.close()
-        let report = UpgradeReport(
-            nodes: nodes, steps: try result.get(), outcome: outcome, connection: common.connection)
+        let report = UpgradeReport(restarts: restarts, outcome: outcome, connection: common.connection)
         try context.show(report, as: common.output)
     }
 
@@ -126,18 +80,5 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
-    }
-}
-
-/// Which nodes an upgrade restarts.
-enum UpgradeScope: String, CaseIterable, ExpressibleByArgument, Sendable {
-    case brokers, controllers, portals
-
-    func includes(_ role: UpgradeNode.Role) -> Bool {
-        switch self {
-        case .brokers: role == .broker
-        case .controllers: role == .controller
-        case .portals: role == .portal
-        }
     }
 }

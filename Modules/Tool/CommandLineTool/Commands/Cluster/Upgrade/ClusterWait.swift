@@ -11,7 +11,7 @@ struct ClusterWait: ParsableCommand, NodeCommand {
         commandName: "wait", abstract: "Waits until a node can be restarted without downtime.",
         discussion: """
             Returns once all brokers have been active and fit, all partitions in sync and all voters caught up for 3 s, as \
-            cluster upgrade waits between nodes. Exits with 1, and says what is missing, after --timeout.
+            cluster restart waits between nodes. Exits with 1, and says what is missing, after --timeout.
 
             EXAMPLES:
               myelin cluster wait

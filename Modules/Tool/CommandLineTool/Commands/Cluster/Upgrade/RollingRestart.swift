@@ -30,7 +30,7 @@ struct RollingRestart {
     let timeout: Duration
 
     func run(_ nodes: [UpgradeNode]) async throws -> [Step] {
-        let progress = Progress("upgrading", on: context)
+        let progress = Progress("restarting", on: context)
         defer { progress.finish() }
         var steps: [Step] = []
         for (index, node) in nodes.enumerated() {
@@ -53,7 +53,7 @@ struct RollingRestart {
             }
             let startedAt = info.brokers.first { $0.nodeID == node.id }?.startedAt ?? Timestamp(0)
             let before = try await reports(for: node)
-            progress.update(share, "restarting \(node)")
+            progress.update(share, "\(node)")
             let doubt = try await finishing(node, progress) {
                 try await restart(node)
                 return try await untilBack(node, startedAt, before) { progress.update(share, "\(node): \($0)") }

@@ -27,38 +27,18 @@ struct UpgradeOutcome {
 }
 
 struct UpgradeReport: Report {
-    let nodes: [UpgradeNode]
-    let steps: [RollingRestart.Step]
+    let restarts: RestartReport
     /// Nil for a plan.
     let outcome: UpgradeOutcome?
     let connection: ConnectionOptions
 
     var document: JSONValue {
-        [
-            "nodes": .array(
-                nodes.map { node in
-                    let step = steps.first { $0.node == node }
-                    return [
-                        "role": .string(node.role.rawValue), "nodeId": .integer(node.id.rawValue),
-                        "host": .string(node.host), "restarted": .boolean(step != nil),
-                        "isVerified": .boolean(step != nil && step?.doubt == nil),
-                        "elapsedMilliseconds": .optional(step.map { $0.elapsed.nanoseconds / 1_000_000 }),
-                    ]
-                }),
-            "verdict": outcome.map { Admin.Verdict([$0.builds]).document } ?? .null,
-        ]
+        .object(
+            restarts.members + [JSONMember("verdict", outcome.map { Admin.Verdict([$0.builds]).document } ?? .null)])
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        guard let outcome else { return nodes.map { "would restart \($0) on \($0.host)".printable } }
-        let longest = Wording.compactDuration(
-            milliseconds: (steps.map { $0.elapsed.nanoseconds }.max() ?? 0) / 1_000_000)
-        let count = Wording.count(steps.count, "node")
-        let summary = steps.isEmpty ? "restarted no node" : "restarted \(count); the slowest took \(longest)"
-        let doubts = steps.compactMap { step in
-            step.doubt.map { "unknown whether the command has restarted \(step.node): \($0)" }
-        }
-        return ([summary] + doubts + lines(of: outcome)).map(\.printable)
+        restarts.lines(on: terminal) + (outcome.map { lines(of: $0) } ?? []).map(\.printable)
     }
 
     private func lines(of outcome: UpgradeOutcome) -> [String] {
