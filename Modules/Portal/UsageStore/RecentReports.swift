@@ -88,25 +88,43 @@ package struct RecentReports: Sendable {
 
     /// The means of about the last minute; nil until the portal has watched for one interval.
     package func rates(at now: Timestamp) -> Rates? {
+        sum(into: Rates(), at: now) { rates, facts, seconds in rates.add(facts, over: seconds) }
+    }
+
+    /// Like `rates`, but only the writes, and apart from those to an earlier topic of the same name.
+    package func writeRates(at now: Timestamp) -> [MeteredTopic: Double]? {
+        sum(into: [:], at: now) { rates, facts, seconds in
+            for share in facts.freshShares {
+                rates[facts.topic, default: 0] += Double(share.traffic.recordCount) / seconds
+            }
+        }
+    }
+
+    private func sum<Sum>(into start: Sum, at now: Timestamp, _ add: (inout Sum, TopicFacts, Double) -> Void) -> Sum? {
         guard hasSeenInterval || now >= startedAt.advanced(byMilliseconds: Self.silenceMilliseconds) else { return nil }
-        var rates = Rates()
+        var sum = start
         for run in runs.values where now < run.storedAt.advanced(byMilliseconds: Self.silenceMilliseconds) {
             let isSettling = now < run.storedAt.advanced(byMilliseconds: Self.settlingMilliseconds)
             let window = isSettling ? run.settled ?? run.window : run.window
             let seconds = window.seconds
-            for facts in window.reports.lazy.flatMap(\.topics) { rates.add(facts, over: seconds) }
+            for facts in window.reports.lazy.flatMap(\.topics) { add(&sum, facts, seconds) }
         }
-        return rates
+        return sum
+    }
+}
+
+extension TopicFacts {
+    /// A recount is left out, because its records were written before the report's interval.
+    fileprivate var freshShares: some Sequence<WriteFact.Share> {
+        writes.lazy.filter { !$0.kind.isRecount }.flatMap(\.shares)
     }
 }
 
 extension RecentReports.Rates {
     fileprivate mutating func add(_ facts: TopicFacts, over seconds: Double) {
         let topic = facts.topic.name
-        for fact in facts.writes where !fact.kind.isRecount {
-            for share in fact.shares {
-                written[topic, default: [:]][share.principal, default: 0] += Double(share.traffic.recordCount) / seconds
-            }
+        for share in facts.freshShares {
+            written[topic, default: [:]][share.principal, default: 0] += Double(share.traffic.recordCount) / seconds
         }
         for fact in facts.reads {
             read[topic, default: [:]][fact.principal, default: 0] += Double(fact.traffic.recordCount) / seconds

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import MyelinClient
 internal import Primitives
 internal import RowStore
+internal import Synchronization
 internal import TopicLog
 internal import Usage
 
@@ -35,7 +36,7 @@ actor UsageCopy: TopicCopy {
     /// Whether the cluster has answered since the last failure, so that the index is being filled.
     private(set) var isReading = false
     /// A copy of the reader's recent reports, since the reader is unavailable while it stores; nil after a failure.
-    private(set) var recent: RecentReports?
+    nonisolated let recent = Mutex<RecentReports?>(nil)
 
     init(path: String) { self.path = path }
 
@@ -77,7 +78,7 @@ actor UsageCopy: TopicCopy {
         if reader.needsArchive { reader.archived = try await context.archived().filter { $0.source == source } }
         guard self.index === index else { throw TopicInterruption.copyLost }
         (self.reader, storedAt) = (reader, .now)
-        recent = reader.recent
+        recent.withLock { [reports = reader.recent] in $0 = reports }
         if reader.position >= offsets.upperBound {
             position = reader.position
         } else if let known = position, known > reader.position {
@@ -107,12 +108,12 @@ actor UsageCopy: TopicCopy {
             if isComplete, self.index === index { position = offsets.upperBound }
         }
         self.reader = reader
-        recent = reader.recent
+        recent.withLock { [reports = reader.recent] in $0 = reports }
     }
 
     func recover(from error: any Error) throws {
         (reader, isReading) = (nil, error is TopicInterruption)
-        recent = nil
+        recent.withLock { $0 = nil }
         // A `DecodeError` comes from the file, since the topic's records are skipped.
         if error as? TopicInterruption == .copyLost || error is DecodeError || TableIndex.isDamage(error) {
             try discard()

@@ -63,9 +63,7 @@ public final class UsageFollower: Sendable {
     }
 
     /// Nil while the topic is not being read.
-    package var recentReports: RecentReports? {
-        get async { await copy.recent }
-    }
+    package var recentReports: RecentReports? { copy.recent.withLock { $0 } }
 
     /// The index, even if the cluster has not answered since the portal started.
     ///

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import PortalService
 internal import Text
 
 /// How many records, requests or bytes pass in a second. Every page shows its rates in this one unit.
@@ -13,9 +12,6 @@ package struct Throughput: Sendable {
     package init(_ count: Int64, perSeconds seconds: Int64) {
         self.init(perSecond: Double(count) / Double(max(1, seconds)))
     }
-
-    /// The records that are written to a topic.
-    package init(_ activity: TopicActivity) { self.init(activity.recordsPerHour, perSeconds: 3_600) }
 
     /// The number alone: `3,712`, `4.5`, `0.02`, `< 0.01` or `0`.
     package var figure: String {
@@ -38,4 +34,21 @@ package struct Throughput: Sendable {
     package var byteText: String {
         perSecond > 0 && perSecond < 1 ? "< 1 B/s" : "\(Wording.decimalBytes(Int64(perSecond.rounded())))/s"
     }
+}
+
+extension Fact {
+    /// A rate of records. The large figure is always that of the last minute, since an average hides an incident.
+    ///
+    /// - Parameter average: Stands below the figure, after its name.
+    package init(_ name: String, recordsPerSecond: Double?, average: (name: String, rate: Throughput)?) {
+        let period = recordsPerSecond == nil ? "not measured yet" : "in the last minute"
+        self.init(
+            fact: name, figure: recordsPerSecond.map { Throughput(perSecond: $0).figure } ?? "–",
+            meaning: average.map { "\($0.name): \($0.rate.text)" } ?? period, unit: "records/s")
+    }
+}
+
+extension TableView.Cell {
+    /// The rate of the last minute.
+    init(recordsPerSecond: Double?) { self.init(recordsPerSecond.map { Throughput(perSecond: $0).figure } ?? "–") }
 }

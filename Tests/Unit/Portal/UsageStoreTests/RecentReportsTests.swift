@@ -39,6 +39,25 @@ struct RecentReportsTests {
         }
     }
 
+    @Test("a silent topic has no writes, and a topic does not get those of an earlier one of its name")
+    func writes() {
+        let topic = MeteredTopic(name: "pay.orders", generation: 1)
+        var traffic = Traffic()
+        traffic.recordCount = 600
+        let writes = [WriteFact.Kind.counted, .recounted].map {
+            WriteFact(
+                $0, partition: PartitionIndex(0), leaderEpoch: LeaderEpoch(0), offsets: Offset(0)..<Offset(600),
+                shares: [.init("pay.till", traffic)])
+        }
+        var reports = Reports()
+        reports.add(0, at: 1)
+        let report = UsageReport(
+            broker: NodeID(1), run: 1, sequence: 2, time: Self.time(61), topics: [TopicFacts(topic, writes: writes)])
+        reports.recent.add(report, storedAt: Self.time(61))
+        #expect(reports.recent.writeRates(at: Self.time(70)) == [topic: 10])
+        #expect(reports.recent.writeRates(at: Self.time(160)) == [:])
+    }
+
     @Test("brokers add up, and a report that was stored twice counts once")
     func brokers() {
         var reports = Reports()

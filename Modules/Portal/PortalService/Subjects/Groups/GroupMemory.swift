@@ -8,6 +8,8 @@ internal import Tenancy
 /// It holds the latest reading of each group, and a history of fixed size for each topic that the group reads.
 actor GroupMemory {
     private var groups: [String: GroupStatus] = [:]
+    /// By the name of the group.
+    private(set) var paces: [String: GroupPace] = [:]
     /// The names of the groups by topic, and by claimant.
     private var readers: [String: Set<String>] = [:]
     private var claimed: [String: Set<String>] = [:]
@@ -32,13 +34,18 @@ actor GroupMemory {
             let earlier = groups[reading.name]
             // The answers to a page and to the job can overtake each other.
             if let earlier, earlier.seenAt > reading.seenAt { continue }
-            if let earlier { reading.follow(earlier) }
+            var pace = paces[reading.name] ?? GroupPace()
+            if let earlier {
+                reading.follow(earlier)
+                pace.note(reading, after: earlier)
+            }
             if earlier?.topics.map(\.name) != reading.topics.map(\.name) {
                 forget([reading.name])
                 for topic in reading.topics { readers[topic.name, default: []].insert(reading.name) }
                 claimed[reading.claimant, default: []].insert(reading.name)
             }
             groups[reading.name] = reading
+            paces[reading.name] = pace
         }
     }
 
@@ -64,6 +71,7 @@ actor GroupMemory {
         }
         for name in names {
             guard let group = groups.removeValue(forKey: name) else { continue }
+            paces[name] = nil
             for topic in group.topics { remove(name, from: &readers[topic.name]) }
             remove(name, from: &claimed[group.claimant])
         }

@@ -75,7 +75,7 @@ package struct MapService: SubjectService {
         }
         memory.follower.withLock { $0 = follower }
         let contacts = try await lineageService.contacts(with: follower.catalogue.topics, in: environment)
-        let rates = environment.health.answers ? await environment.usage.recentReports?.rates(at: now) : nil
+        let rates = environment.health.answers ? environment.usage.recentReports?.rates(at: now) : nil
         let lags = lags(of: await environment.groups.memory.all, holdsName: follower.holdsName)
         let edges = (contacts.edges(.write) + contacts.edges(.read)).sorted { $0.topic < $1.topic }
         let uses = edges.map { edge in

@@ -28,7 +28,7 @@ struct ClusterProducts: ClusterPart {
     /// Nil while the usage cannot be read, which the job that follows it logs.
     func traffic(of topics: [OwnedTopic], at now: Timestamp) async -> TopicTraffic? {
         try? await cluster.within(cluster.ifHealthy(.topicFacts)) {
-            try await cluster.usage.read { rows in
+            try await cluster.usage.read { [present = cluster.topics.activitySnapshot] rows in
                 var traffic = TopicTraffic(
                     start: now.advanced(byMilliseconds: -ProductFacts.dayCount * Day.milliseconds))
                 for topic in topics {
@@ -36,6 +36,7 @@ struct ClusterProducts: ClusterPart {
                         let firstReport = try rows.count(of: metered)?.seen.lowerBound
                     else { continue }
                     traffic.activities[topic.name] = try rows.activity(of: metered, at: now)
+                    traffic.activities[topic.name]?.recordsPerSecond = present.recordsPerSecond(of: metered)
                     // A commit is no read, and an earlier read was of an earlier topic of the name.
                     for contact in try rows.contacts(of: .topic(topic.name)) where contact.group.isEmpty {
                         guard let time = contact.readAt, time >= max(firstReport, traffic.start) else { continue }

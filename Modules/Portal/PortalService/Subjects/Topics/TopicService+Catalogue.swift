@@ -21,6 +21,8 @@ package struct TopicQuery: Sendable {
     /// Nil sorts by name, and puts matches of the search in the name first.
     package var order: TopicOrder?
     package var isDescending = false
+    /// Whether the order by rate goes by the last minute first, for a list that shows that rate.
+    package var ranksPresentRate = false
 
     package init() {}
 }
@@ -45,9 +47,9 @@ extension TopicService {
         _ query: TopicQuery, from start: Int = 0, atMost count: Int = 50, for account: Account
     ) async throws -> (page: Page<CatalogueEntry>, total: Int) {
         _ = try environment(query.environment)
-        let measured = environments.map { $0.topics.activity.topics.withLock { $0 } }
+        let measured = environments.map { $0.topics.activitySnapshot }
         @Sendable func measurement(_ id: String) -> (id: TopicID, activity: TopicActivity)? {
-            for topics in measured { if let found = topics[id] { return found } }
+            for topics in measured { if let found = topics.measurement(ofRow: id) { return found } }
             return nil
         }
         return try await store.read { rows in
@@ -62,9 +64,14 @@ extension TopicService {
             } else {
                 ids = try rows.rows.ids(OwnedTopic.kind, where: wanted, in: order)
                 if let order = query.order, order != .name {
-                    let figures = ids.map { measurement($0)?.activity.figure(order) ?? -1 }
+                    let isByPresentRate = order == .rate && query.ranksPresentRate
                     let sign: Int64 = query.isDescending ? -1 : 1
-                    ids = ids.indices.sorted { sign * figures[$0] < sign * figures[$1] }.map { ids[$0] }
+                    let figures = ids.map { id -> (Double, Int64) in
+                        let activity = measurement(id)?.activity
+                        let present = isByPresentRate ? activity?.recordsPerSecond ?? -1 : 0
+                        return (Double(sign) * present, sign * (activity?.figure(order) ?? -1))
+                    }
+                    ids = ids.indices.sorted { figures[$0] < figures[$1] }.map { ids[$0] }
                 } else {
                     ids.reverse()
                 }
@@ -90,17 +97,13 @@ extension TopicService {
 
     /// A topic's signs of life as of the last report of usage, from memory. Nil until the topic has been measured.
     package func recentActivity(of name: String, in environment: String) -> TopicActivity? {
-        let memory = try? self.environment(environment).topics.activity
-        return memory?.topics.withLock { $0[OwnedTopic.id(environment, name)]?.activity }
+        let snapshot = try? self.environment(environment).topics.activitySnapshot
+        return snapshot?.measurement(ofRow: OwnedTopic.id(environment, name))?.activity
     }
 
     /// The sum of some topics. Nil until each has been measured, so that a part never passes for the whole.
     package func recentActivity(of topics: [OwnedTopic]) -> TopicActivity? {
-        let activities = topics.compactMap { topic -> TopicActivity? in
-            let memory = try? environment(topic.environment).topics.activity
-            // The memory may still have an earlier topic of the same name.
-            return memory?.topics.withLock { $0[topic.id] }.flatMap { $0.id == topic.topicID ? $0.activity : nil }
-        }
+        let activities = topics.compactMap { try? environment($0.environment).topics.activitySnapshot.activity(of: $0) }
         return activities.count == topics.count ? TopicActivity(sumOf: activities) : nil
     }
 
@@ -108,9 +111,11 @@ extension TopicService {
     package func activity(of topic: OwnedTopic) async -> TopicActivity? {
         guard let id = topic.topicID, let environment = try? environment(topic.environment) else { return nil }
         let (metered, now) = (MeteredTopic(topic.name, id), clock.now)
-        return try? await environment.within(.activity) {
+        var activity = try? await environment.within(.activity) {
             try await environment.usage.read { try $0.activity(of: metered, at: now) }
         }
+        activity?.recordsPerSecond = environment.topics.activitySnapshot.recordsPerSecond(of: metered)
+        return activity
     }
 
     /// The records written to some topics of one environment in each of the last hours, up to the running one.

@@ -29,8 +29,8 @@ extension GroupPages {
             head.mainAction = PageLink("Replay", href(GroupPath.replay(of: group.name), in: environment))
         }
         let present = Stack([
-            Self.staleWarning([group]), Tiles(group.facts), Callout(group.explanation, group.tone),
-            group.uncommittedNote, group.migrationNote,
+            Self.staleWarning([group]), Tiles(group.facts(presentRates: seen.presentRates)),
+            Callout(group.explanation, group.tone), group.uncommittedNote, group.migrationNote,
         ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
         let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
@@ -117,7 +117,7 @@ extension GroupPages {
 }
 
 extension GroupStatus {
-    fileprivate var facts: [Fact] {
+    fileprivate func facts(presentRates: (read: Double, written: Double)?) -> [Fact] {
         let inFlight = kind == .share ? "\(Wording.grouped(inFlightCount)) in flight" : "in all its partitions"
         var age = "age of the oldest unread record"
         if case .catchingUp(let seconds) = cause {
@@ -131,9 +131,11 @@ extension GroupStatus {
                 fact: "Time lag", figure: behind ?? (cause == .unknown ? "–" : "< 1 second"), meaning: age,
                 isWarning: cause.needsAttention),
             Fact(
-                fact: "Consumed", figure: rates.map { Throughput(perSecond: $0.read).figure } ?? "–",
-                meaning: rates.map { "\(Throughput(perSecond: $0.written).text(of: "records")) produced" }
-                    ?? "not measured yet", unit: "records/s"),
+                "Consumed", recordsPerSecond: presentRates?.read,
+                average: rates.map { ("recent average", Throughput(perSecond: $0.read)) }),
+            Fact(
+                "Produced", recordsPerSecond: presentRates?.written,
+                average: rates.map { ("recent average", Throughput(perSecond: $0.written)) }),
             Fact(fact: "Members", figure: "\(members.count)", meaning: "state: \(state)"),
         ]
     }

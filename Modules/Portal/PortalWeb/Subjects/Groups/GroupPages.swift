@@ -22,7 +22,7 @@ struct GroupPages: SubjectPages {
 
     /// The groups with their state and lag, the one that is furthest behind first; nil if there are none.
     func groupsTable(_ groups: [SeenGroup]) -> TableView? {
-        let sorted = groups.map(\.status).sorted { $0.lagMilliseconds > $1.lagMilliseconds }
+        let sorted = groups.sorted { $0.status.lagMilliseconds > $1.status.lagMilliseconds }
         return TableView(columns: Self.columns, rows: sorted.map { row(of: $0) })
     }
 
@@ -32,7 +32,7 @@ struct GroupPages: SubjectPages {
         let topic = view.topic
         try await service.groups.refreshGroups(in: topic.environment)
         let groups = try await service.groups.list(ofTopic: topic.name, in: topic.environment, for: account)
-            .map(\.status).sorted { $0.lagMilliseconds > $1.lagMilliseconds }
+            .sorted { $0.status.lagMilliseconds > $1.status.lagMilliseconds }
         let rows = groups.prefix(Self.overviewGroupCount).map { row(of: $0, naming: false) }
         let all = PageLink("All groups", href(GroupPath.consumers(of: topic.name), in: topic.environment))
         return Panel(
@@ -84,17 +84,18 @@ struct GroupPages: SubjectPages {
     ) -> ListView {
         let query = ListQuery(visit, sortedBy: "-behind")
         let (search, isBehindOnly) = (visit.values["name"].lowercased(), visit.values.filled("attention") != nil)
-        let matches = groups.map(\.status).filter { group in
+        let matches = groups.filter { seen in
+            let group = seen.status
             let names = [group.name] + group.topics.map(\.name)
             return (search.isEmpty || names.contains { $0.lowercased().contains(search) })
                 && (!isBehindOnly || group.cause.needsAttention)
         }
         // The groups come sorted by name, which also settles ties.
-        let ranks = matches.enumerated().map { place, group -> (rank: Int64, group: GroupStatus) in
+        let ranks = matches.enumerated().map { place, group -> (rank: Int64, group: SeenGroup) in
             switch query.sortKey {
-            case "members": (Int64(group.members.count), group)
-            case "lag": (group.lag, group)
-            case "behind": (group.lagMilliseconds, group)
+            case "members": (Int64(group.status.members.count), group)
+            case "lag": (group.status.lag, group)
+            case "behind": (group.status.lagMilliseconds, group)
             default: (Int64(place), group)
             }
         }
@@ -113,7 +114,8 @@ struct GroupPages: SubjectPages {
         return list
     }
 
-    private func row(of group: GroupStatus, naming namesTopics: Bool = true) -> [TableView.Cell] {
+    private func row(of seen: SeenGroup, naming namesTopics: Bool = true) -> [TableView.Cell] {
+        let group = seen.status
         let (topics, cause) = (group.topics.map(\.name), group.cause)
         let others = topics.count > 2 ? " and \(topics.count - 2) more" : ""
         let reads = namesTopics && !topics.isEmpty ? "reads \(topics.prefix(2).joined(separator: ", "))\(others)" : nil
@@ -122,7 +124,7 @@ struct GroupPages: SubjectPages {
             .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
             .init(cause == .unknown ? "–" : Wording.grouped(group.lag)),
             .init(group.behind ?? (cause == .unknown ? "–" : "< 1 second"), isWarning: cause.needsAttention),
-            .init(group.rates.map { Throughput(perSecond: $0.read).figure } ?? "–"), .init("\(group.members.count)"),
+            .init(recordsPerSecond: seen.presentRates?.read), .init("\(group.members.count)"),
         ]
     }
 

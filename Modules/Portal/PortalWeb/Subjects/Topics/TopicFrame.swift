@@ -103,15 +103,15 @@ struct TopicFrame {
         return tags
     }
 
-    /// `Team tills · 3,712 records/s on average`
+    /// `Team tills · 3,712 records/s`
     private var note: String {
         let team = view?.topic.tenant ?? details?.product.tenant ?? ""
         let topics = view.map { [$0.topic] } ?? details?.topics.map(\.topic) ?? []
         var parts = [team.isEmpty ? "No owner" : "Team \(team)"]
         if view == nil, !topics.isEmpty { parts.append(Wording.count(topics.count, "topic")) }
         if let topic = view?.topic.name, topic != name { parts.append("Topic \(topic)") }
-        if let activity = service.topics.recentActivity(of: topics) {
-            parts.append("\(Throughput(activity).text(of: "records")) on average")
+        if let rate = service.topics.recentActivity(of: topics)?.recordsPerSecond {
+            parts.append(Throughput(perSecond: rate).text(of: "records"))
         }
         return parts.joined(separator: " · ")
     }

@@ -166,13 +166,14 @@ extension Fact {
     init(unknown fact: String) { self.init(fact: fact, figure: "–", meaning: "currently unavailable") }
 
     init(rateOf activity: TopicActivity?) {
-        self =
-            activity.map {
-                Fact(
-                    fact: "Throughput", figure: Throughput($0).figure,
-                    meaning: $0.period.map { "average of \($0.length)" } ?? "in the last hour", unit: "records/s")
-            }
-            ?? Fact(unknown: "Throughput")
+        guard let activity else {
+            self.init(unknown: "Throughput")
+            return
+        }
+        let average = Throughput(activity.recordsPerHour, perSeconds: 3_600)
+        self.init(
+            "Throughput", recordsPerSecond: activity.recordsPerSecond,
+            average: activity.period.map { ("average of \($0.length)", average) })
     }
 
     /// - Parameter newestRecordAt: The timestamp of a record that the page has read, which no report may have yet.

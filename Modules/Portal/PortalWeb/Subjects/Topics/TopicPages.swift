@@ -46,6 +46,7 @@ struct TopicPages: SubjectPages {
         (query.search, query.tenant, query.environment) = (values["search"], values.filled("team"), visit.environment)
         (query.classification, query.isMine) = (try values.classification("tag"), values.filled("mine") != nil)
         (query.order, query.isDescending) = (TopicOrder(rawValue: list.sortKey), list.isDescending)
+        query.ranksPresentRate = true
         let (found, total) = try await service.topics.catalogue(
             query, from: list.start, atMost: list.count, for: visit.account)
 
@@ -110,8 +111,7 @@ struct TopicPages: SubjectPages {
 }
 
 extension TopicActivity {
-    /// Names the period of `recordsPerHour`, since the map and the charts show the rates of single minutes.
-    static let rateCaption = "Records/s, last 1–2 h"
+    static let rateCaption = "Records/s"
 
     /// How long ago the last record was written. Brokers report once a minute, so seconds would mislead.
     var lastWrite: String? {
@@ -127,7 +127,7 @@ extension TableView.Cell {
     }
 
     /// For a column with the caption `TopicActivity.rateCaption`.
-    init(rateOf activity: TopicActivity?) { self.init(activity.map { Throughput($0).figure } ?? "–") }
+    init(rateOf activity: TopicActivity?) { self.init(recordsPerSecond: activity?.recordsPerSecond) }
 
     /// `3 hours ago`, or a date without "on".
     init(time: Timestamp?) { self.init(time.map { String(TimeText($0).ago.trimmingPrefix("on ")) } ?? "–") }

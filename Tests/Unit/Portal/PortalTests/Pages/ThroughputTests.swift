@@ -21,6 +21,14 @@ struct ThroughputTests {
         #expect(texts == ["0 B/s", "< 1 B/s", "161 kB/s", "1.9 MB/s"])
     }
 
+    @Test("the large figure is the present rate, and the average never takes its place")
+    func fact() {
+        let average = ("average of 26 minutes", Throughput(perSecond: 628))
+        let facts = [0, nil].map { Fact("Throughput", recordsPerSecond: $0, average: average) }
+        #expect(facts.map(\.figure) == ["0", "–"])
+        #expect(facts.allSatisfy { $0.meaning == "average of 26 minutes: 628/s" })
+    }
+
     @Test("no value traps", arguments: [Double.nan, .infinity, -1])
     func extremes(value: Double) {
         #expect(Throughput(perSecond: value).text == (value == .infinity ? "1,000,000,000,000,000,000/s" : "0/s"))

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PortalService
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("the present rates of a consumer group")
+struct GroupPaceTests {
+    private struct Watch {
+        var pace = GroupPace()
+        var group: GroupStatus?
+
+        var read: Double? { group.flatMap(pace.rates)?.read }
+
+        /// The group reads two topics alike, and each gets 100 records a second.
+        mutating func note(committed: Int64, at second: Int64) {
+            let partition = PartitionLag(0, committed: committed, end: 100 * second, lag: 0, lagMilliseconds: 0)
+            let reading = GroupStatus(
+                "pay.bill", in: "production", state: "Stable", members: [],
+                topics: [TopicLag("orders", [partition]), TopicLag("refunds", [partition])],
+                at: Timestamp(second * 1_000))
+            if let group { pace.note(reading, after: group) }
+            group = reading
+        }
+    }
+
+    @Test("a group that has stopped reads nothing, whatever it read before", arguments: [1, 5, 55])
+    func stopped(interval: Int) throws {
+        var watch = Watch()
+        for second in stride(from: Int64(0), through: 730, by: interval) {
+            watch.note(committed: 40 * min(second, 600), at: second)
+            if second <= 600 { #expect(watch.read == (second < 30 ? nil : 80)) }
+        }
+        let group = try #require(watch.group)
+        #expect(watch.read == 0)
+        #expect(watch.pace.rates(of: group)?.written == 200)
+        #expect(watch.pace.rates(of: group.limited(to: ["orders"]))?.written == 100)
+    }
+
+    @Test("a replay counts as no record, and the rates are unknown during and just after an outage")
+    func interruptions() {
+        var watch = Watch()
+        watch.note(committed: 900, at: 10)
+        watch.note(committed: 0, at: 50)
+        #expect(watch.read == 0)
+        watch.group?.isStale = true
+        #expect(watch.read == nil)
+        watch.note(committed: 5_000, at: 600)
+        #expect(watch.read == nil)
+    }
+}
