@@ -111,7 +111,7 @@ def test_a_group_is_for_its_team_and_its_lag_for_the_owners_of_the_topic(portal,
     wish = {"topic": company.topic, "to": "earliest"}
     assert company.shop.account.post(f"{path}/reset", wish).status_code == 403
     assert company.shop.account.call("DELETE", path).status_code == 403
-    for field, value in (("topic", stranger.topic("secret")), ("to", "soon"), ("to", "17")):
+    for field, value in (("topic", stranger.topic("secret")), ("to", "soon"), ("to", "20260301"), ("type", "classic")):
         assert answered(company.reports.account.post(f"{path}/reset", wish | {field: value}), 422)["field"] == field
     assert company.reports.account.call("DELETE", path).status_code == 204
     assert company.reports.account.get(path).status_code == 404
@@ -134,6 +134,63 @@ def test_replay_from_yesterday(company, browser):
     browser.click("=Move the offsets")
     assert "Start the consumers again" in browser.text()
     assert [record.offset() for record in company.daily.read(company.topic, 3, "replay")] == [2, 3, 4]
+
+
+def test_the_portal_takes_every_reset_of_the_tool(portal, company):
+    team = company.reports
+    own, group = team.topic("wide", partitions=3), f"{team.name}.fresh"
+    assert not company.daily.write(own, [{"value": "order", "partition": number % 3} for number in range(12)])
+
+    def reset(*flags):
+        return [each["newOffset"] for each in tool(portal, team, "group", "reset-offsets", group, "--yes", *flags)["partitions"]]
+
+    def refusal(status, **wish):
+        return answered(team.account.post(f"groups/{group}/reset", {"to": "+1"} | wish), status)
+
+    assert reset("--to", "2", "--topic", f"{own}:0-1", "--topic", company.topic, "--type", "consumer") == [2, 2, 2]
+    assert reset("--to", "+1", "--topic", f"{own}:1") == [3]
+    assert reset("--to", "-1", "--dry-run") == [1, 2, 1]
+    assert reset("--to", "70h", "--topic", company.topic, "--dry-run") == [2]
+    assert "nothing is committed" in refusal(409, topic=own)["detail"]
+    assert refusal(409, selection=[{"topic": own, "partitions": [1], "from": 2}])["code"] == "outdated"
+    assert "is a classic group" in refusal(409, type="share")["detail"]
+    for selection in ([], *([{"topic": own, "partitions": each}] for each in ([], [-1], [3])), [{"topic": company.shop.topic("closed")}]):
+        assert refusal(422, selection=selection)["field"] == "selection"
+    assert reset("--to", "current") == [2, 3, 2]
+    assert company.shop.account.post(f"groups/{team.name}.foreign/reset", {"topic": company.topic, "to": "0"}).status_code == 404
+
+
+@pytest.mark.long
+def test_a_skip_shows_the_masked_record_waits_for_the_consumers_and_passes_only_that_record(portal, browser):
+    team = Team(portal, "poison")
+    topic, job = team.topic("orders", maskedFields=["email"]), team.application("job")
+    assert not job.write(topic, [{"value": json.dumps({"email": ADDRESS, "note": f"<b>order {number}"})} for number in range(4)])
+    group = commit(job, "billing", {topic: 1})
+    browser.sign_in(team.account)
+    with ThreadPoolExecutor() as pool, closing(Consumer(job.config | {"group.id": group, "enable.auto.commit": False})) as consumer:
+        consumer.subscribe([topic])
+        until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
+        waiting = pool.submit(tool, portal, team, "group", "reset-offsets", group, "--to", "3", "--dry-run", "--wait")
+        browser.visit(f"groups/{group}")
+        browser.click("a[href$='#next-record']")
+        assert "<b>order 1" in browser.text("#next-record") and ADDRESS not in browser.text()
+        browser.examine("next-record")
+        browser.click("=Skip")
+        assert "Waiting for the consumers to stop" in browser.text()
+        browser.examine("skip-waits")
+    assert waiting.result()["partitions"][0]["newOffset"] == 3
+    until(lambda: "skips 1 record" in browser.text())
+    skip = browser.run("location.pathname.slice(1) + location.search")
+    browser.click("=Move the offsets")
+    assert "Start the consumers again" in browser.text()
+    browser.visit(skip)
+    assert "and not offset 1" in browser.text() and "Move the offsets" not in browser.text()
+
+    browser.visit(f"groups/{group}/replay?to=%2B1")
+    answered(team.account.post(f"groups/{group}/reset", {"to": "+1"}))
+    browser.click("=Move the offsets")
+    assert "has moved since the preview" in browser.text()
+    assert team.get(f"groups/{group}")["partitions"][0]["committed"] == 3
 
 
 def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):

@@ -109,16 +109,47 @@ package struct LagSample: APIBody {
 }
 
 package struct NewOffsets: APIBody {
-    /// Absent: all topics that the group reads.
+    package struct Choice: Codable, Sendable {
+        package var topic: String
+        /// Absent: all partitions of the topic.
+        package var partitions: [Int32]?
+        /// The reset is refused unless the group has committed this offset in these partitions.
+        package var from: Int64?
+
+        package init(topic: String, partitions: [Int32]? = nil, from: Int64? = nil) {
+            (self.topic, self.partitions, self.from) = (topic, partitions, from)
+        }
+    }
+
+    /// Ends the refusal for a group that has members. The tool knows by it that waiting can help.
+    package static let membersAdvice = "stop its consumers first"
+
+    /// A whole topic. Without it and without `selection`, the reset covers all topics that the group reads.
     package var topic: String?
+    package var selection: [Choice]?
     package var to: String
+    /// `consumer` or `share`: what the group is, or becomes if it is new.
+    package var type: String?
     package var dryRun: Bool?
 
-    package init(topic: String?, to: String, dryRun: Bool?) { (self.topic, self.to, self.dryRun) = (topic, to, dryRun) }
+    package init(topic: String? = nil, selection: [Choice]?, to: String, type: String? = nil, dryRun: Bool?) {
+        (self.topic, self.selection, self.to) = (topic, selection, to)
+        (self.type, self.dryRun) = (type, dryRun)
+    }
 
-    package static let example = NewOffsets(topic: "payments.orders", to: "earliest", dryRun: true)
+    package static let example = NewOffsets(
+        topic: "payments.orders", selection: [Choice(topic: "payments.refunds", partitions: [0], from: 1_200)],
+        to: "earliest", type: "consumer", dryRun: true)
     package static let rules: [String: JSONValue] = [
-        "to": ["description": "earliest, latest, a time, a date, yesterday, or an age such as 2h"]
+        "to": [
+            "description":
+                "earliest, latest, current, an offset, +N or -N from the committed offset, a time, a date, yesterday, or an age such as 2h"
+        ],
+        "selection": [
+            "description":
+                "Topics or some of their partitions. With `from`, the reset is refused unless that offset is committed there"
+        ],
+        "type": ["description": "consumer or share: what the group is, or becomes if it is new"],
     ]
 }
 
@@ -139,12 +170,15 @@ package struct MovedOffsets: APIBody {
     /// How many offsets the group reads once more, and how many it never reads.
     package var repeated, skipped: Int64
     package var partitions: [Partition]
+    /// Present if the reset creates the group: `consumer` or `share`.
+    package var newGroupType: String?
 
-    package init(dryRun: Bool, repeated: Int64, skipped: Int64, partitions: [Partition]) {
+    package init(dryRun: Bool, repeated: Int64, skipped: Int64, partitions: [Partition], newGroupType: String?) {
         (self.dryRun, self.repeated, self.skipped, self.partitions) = (dryRun, repeated, skipped, partitions)
+        self.newGroupType = newGroupType
     }
 
     package static let example = MovedOffsets(
         dryRun: true, repeated: 1_200, skipped: 0,
-        partitions: [Partition(topic: "payments.orders", partition: 0, from: 1_200, to: 0)])
+        partitions: [Partition(topic: "payments.orders", partition: 0, from: 1_200, to: 0)], newGroupType: "consumer")
 }

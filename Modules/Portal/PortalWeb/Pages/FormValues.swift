@@ -69,6 +69,7 @@ package struct FormValues: Sendable {
     package func merging(_ other: FormValues) -> FormValues {
         var merged = self
         merged.values.merge(other.values) { mine, _ in mine }
+        merged.isPreview = isPreview || other.isPreview
         return merged
     }
 }

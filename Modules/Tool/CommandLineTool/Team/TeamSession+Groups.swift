@@ -46,23 +46,22 @@ extension TeamSession {
     }
 
     func resetOffsets(_ request: Admin.GroupOffsetResetRequest) async throws -> Admin.GroupOffsetResetResponse {
-        let target = request.target
-        let text =
-            switch target.kind {
-            case .earliest: "earliest"
-            case .latest: "latest"
-            case .timestamp: "@\(target.timestamp.rawValue)"
-            case .duration: "@\(Date.timestamp.advanced(byMilliseconds: -target.durationMilliseconds).rawValue)"
-            default:
-                throw Failure.notThroughPortal(
-                    "--to with an offset", advice: ["The portal takes earliest, latest, a time or an age."])
-            }
-        let new = NewOffsets(topic: request.selection.first?.topic, to: text, dryRun: request.validateOnly)
+        let selection = request.selection.map {
+            NewOffsets.Choice(topic: $0.topic, partitions: $0.partitions.isEmpty ? nil : $0.partitions.map(\.rawValue))
+        }
+        let topic = selection.count == 1 && selection[0].partitions == nil ? selection[0].topic : nil
+        let new = NewOffsets(
+            topic: topic, selection: selection.isEmpty || topic != nil ? nil : selection, to: request.target.text,
+            type: request.groupType.isEmpty ? nil : request.groupType, dryRun: request.validateOnly)
         do {
             let moved = try await portal.ask(call(GroupEndpoints.reset, request.groupID, body: new))
-            return .with { $0.partitions = moved.partitions.map { Admin.OffsetReset($0) } }
+            return .with {
+                $0.partitions = moved.partitions.map { Admin.OffsetReset($0) }
+                ($0.isNew, $0.groupType) = (moved.newGroupType != nil, moved.newGroupType ?? "")
+            }
         } catch let refusal as PortalRefusal {
-            throw refusal.error
+            guard refusal.problem.detail.hasSuffix(NewOffsets.membersAdvice) else { throw refusal.error }
+            throw RPCError(.refused, refusal.problem.detail, reason: GroupResetOffsets.membersReason)
         }
     }
 

@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import ArgumentParser
+import PortalAPI
 package import Primitives
 import Text
 import WireProtocol
@@ -20,22 +21,15 @@ package struct Assignment: ExpressibleByArgument, Sendable, Equatable {
 
 /// `0`, `0,3`, `2-5` or a mixture: which partitions.
 package struct PartitionSet: ExpressibleByArgument, Sendable, Equatable {
-    /// The most partitions in one range, so that a typo cannot exhaust the memory.
+    /// The most partitions in a set, so that a typo cannot exhaust the memory.
     private static let countMax = 1_000_000
 
     /// Ascending, each once.
     package let partitions: [PartitionIndex]
 
     package init?(argument: String) {
-        var numbers: Set<Int32> = []
-        for part in argument.split(separator: ",", omittingEmptySubsequences: false) {
-            let ends = part.split(separator: "-", omittingEmptySubsequences: false).map { Int32($0) }
-            guard let first = ends.first ?? nil, let last = ends.last ?? nil, ends.count <= 2, first >= 0,
-                first <= last, Int(last) - Int(first) < Self.countMax
-            else { return nil }
-            numbers.formUnion(first...last)
-        }
-        partitions = numbers.sorted().map { PartitionIndex($0) }
+        guard let numbers = TypedPartitions.read(argument, countMax: Self.countMax) else { return nil }
+        partitions = numbers.map { PartitionIndex($0) }
     }
 }
 

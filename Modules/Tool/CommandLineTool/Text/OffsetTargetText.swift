@@ -47,22 +47,7 @@ package enum OffsetTargetText {
         """
 
     package static func read(_ text: String, now: Timestamp) throws -> Admin.OffsetTarget {
-        switch text.lowercased() {
-        case "earliest", "beginning": return .with { $0.kind = .earliest }
-        case "latest", "end": return .with { $0.kind = .latest }
-        case "current": return .with { $0.kind = .current }
-        default: break
-        }
-        if let number = Int64(text) {
-            let isShift = text.hasPrefix("+") || text.hasPrefix("-")
-            return .with {
-                if isShift {
-                    ($0.kind, $0.shiftBy) = (.shiftBy, number)
-                } else {
-                    ($0.kind, $0.offset) = (.offset, Offset(number))
-                }
-            }
-        }
+        if let position = Admin.OffsetTarget(position: text) { return position }
         if let age = DurationText.parse(text) {
             return .with { ($0.kind, $0.durationMilliseconds) = (.duration, age) }
         }

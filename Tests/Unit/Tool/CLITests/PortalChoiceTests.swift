@@ -91,8 +91,6 @@ struct PortalChoiceTests {
             ("topic alter pay.orders --append cleanup.policy=compact", "--append"),
             ("topic alter pay.orders --set cleanup.policy=", "an empty value of cleanup.policy"),
             ("topic produce pay.orders --expect-end 0", "--expect-end"), ("topic consume pay.orders --raw", "--raw"),
-            ("group reset-offsets pay.billing --to 17 --yes", "--to with an offset"),
-            ("group reset-offsets pay.billing --to latest --topic pay.orders:0 --yes", "--topic with partitions"),
             ("schema config pay.orders-value --reset", "--reset"),
             ("topic delete pay.orders --yes --environment test --cluster b1:9190", "--cluster"),
             ("cluster health --portal http://portal", "'cluster health'"),

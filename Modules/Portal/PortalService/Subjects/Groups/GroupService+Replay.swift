@@ -2,7 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
-internal import PortalAPI
+package import PortalAPI
 package import Primitives
 package import Tenancy
 internal import Usage
@@ -20,11 +20,18 @@ package struct Replay: Sendable {
         package var distance: Int64
     }
 
-    /// `earliest`, `latest`, or the time in milliseconds since 1970. It means the same whenever it is used again.
+    /// The target, in which an age has become a time, so that it means the same whenever it is used again.
     package var target: String
-    /// Nil for `earliest` and `latest`.
+    /// Nil unless the target is a time.
     package var time: Timestamp?
     package var moves: [Move]
+    /// The type of the group, if the reset creates it.
+    package var newGroupType: String?
+
+    /// A digest of the offsets from which the group moves.
+    package var origin: String {
+        Secret.hash(moves.map { "\($0.topic) \($0.partition) \($0.from ?? -1)" }.joined(separator: ","))
+    }
 
     /// The offsets that the group reads once more, and those that it never reads.
     package var repeatedCount: Int64 { moves.clampedSum { max(0, -$0.distance) } }
@@ -32,51 +39,83 @@ package struct Replay: Sendable {
 }
 
 extension GroupService {
-    /// Moves the committed offsets of a group that has no members.
+    /// The most partitions that a reset can name one by one, and the most topics.
+    package static let resetPartitionCountMax = 10_000
+    private static let resetTopicCountMax = 100
+
+    /// Moves the committed offsets of a group that has no members. A request that names topics can create the group.
     ///
-    /// - Parameters:
-    ///   - topic: One that the group reads; nil for all of them.
-    ///   - target: `earliest`, `latest`, or a time as people type it.
+    /// - Parameter origin: `Replay.origin` of a preview. The reset is refused if the group has moved since.
     package func reset(
-        group name: String, topic: String?, to target: String, isDryRun: Bool, in environment: String? = nil,
+        group name: String, _ wish: NewOffsets, origin: String? = nil, in environment: String? = nil,
         by account: Account
     ) async throws -> Replay {
+        let isDryRun = wish.dryRun ?? false
         RequestTrail.note { $0.isDryRun = isDryRun }
-        let group = try await editableGroup(name, in: environment, by: account)
-        // The portal asks with its own rights, so any other topic would tell the group's team about others' offsets.
-        if let topic, !group.topics.contains(where: { $0.name == topic }) {
-            throw TenancyRefusal.invalid(
-                field: "topic", "has to be a topic that the group reads", validValue: group.topics.first?.name ?? "")
+        let choices = (wish.topic.map { [NewOffsets.Choice(topic: $0)] } ?? []) + (wish.selection ?? [])
+        let seen = try await editable(name, in: environment, mayBeNew: !choices.isEmpty, by: account)
+        try Self.check(wish)
+        for topic in Set(choices.map(\.topic)).sorted() {
+            try await requireReader(seen, of: topic, field: topic == wish.topic ? "topic" : "selection", by: account)
         }
-        let (goal, word) = try Admin.OffsetTarget.parse(target, at: clock.now)
-        let selection = topic.map { name in [Admin.TopicPartitions.with { $0.topic = name }] } ?? []
-        let environment = try self.environment(environment)
-        var resets: [Admin.OffsetReset] = []
+        let target = try Admin.OffsetTarget.parse(wish.to, at: clock.now)
+        var request = Admin.GroupOffsetResetRequest()
+        (request.groupID, request.target, request.groupType) = (name, target, wish.type ?? "")
+        request.selection = choices.map { choice in
+            .with { ($0.topic, $0.partitions) = (choice.topic, (choice.partitions ?? []).map { PartitionIndex($0) }) }
+        }
         // The cluster moves the partitions that it can. A trial first keeps it from moving only some.
-        for validateOnly in isDryRun ? [true] : [true, false] {
-            resets = try await environment.groups.changingStopped(name) {
-                try await $0.resetOffsets(of: name, selection: selection, to: goal, validateOnly: validateOnly)
-            }
-            if let failed = resets.first(where: { $0.error != nil }), let error = failed.error {
-                let rest = validateOnly ? "nothing was changed" : "other partitions may have moved, so try again"
-                throw ClusterTrouble.unable(
-                    environment: environment.name,
-                    because: "partition \(failed.partition) of \(failed.topic) fails (\(error.message)); \(rest)")
-            }
+        request.validateOnly = true
+        let groups = try self.environment(environment).groups
+        let plan = Replay(try await groups.reset(request), to: target, of: seen.status)
+        try plan.check(against: choices, origin: origin)
+        try plan.checkIsNoTime(wish.to, at: clock.now)
+        guard !isDryRun else { return plan }
+        request.validateOnly = false
+        // Of two requests that have both passed the checks, the second would shift the group once more.
+        if target.kind == .shiftBy, plan.moves.count == 1 {
+            request.target = .with { ($0.kind, $0.offset) = (.offset, Offset(plan.moves[0].to)) }
         }
-        if !isDryRun { _ = try? await environment.groups.describe(name) }
-        return Replay(
-            target: word, time: goal.kind == .timestamp ? goal.timestamp : nil,
-            moves: resets.map { reset in
-                let (index, from, to) = (
-                    reset.partition.rawValue, reset.previousOffset?.rawValue, reset.newOffset.rawValue
-                )
-                let origin =
-                    reset.previousOffset?.asPosition.rawValue
-                    ?? group.topics.first { $0.name == reset.topic }?.partitions.first { $0.index == index }?.start
-                return Replay.Move(
-                    topic: reset.topic, partition: index, from: from, to: to, distance: to - (origin ?? to))
-            })
+        let done = try await groups.reset(request)
+        _ = try? await groups.describe(name)
+        return Replay(done, to: target, of: seen.status)
+    }
+
+    private static func check(_ wish: NewOffsets) throws {
+        if let type = wish.type, !["consumer", "share"].contains(type) {
+            throw TenancyRefusal.invalid(field: "type", "has to be consumer or share", validValue: "consumer")
+        }
+        guard let selection = wish.selection else { return }
+        // An empty list must not widen the reset to everything.
+        guard !selection.isEmpty, selection.allSatisfy({ $0.partitions?.isEmpty != true }) else {
+            throw TenancyRefusal.invalid(field: "selection", "cannot have an empty list", validValue: "")
+        }
+        let partitions = selection.flatMap { $0.partitions ?? [] }
+        guard selection.count <= resetTopicCountMax, partitions.count <= resetPartitionCountMax,
+            partitions.allSatisfy({ $0 >= 0 })
+        else {
+            throw TenancyRefusal.invalid(
+                field: "selection",
+                "can name up to \(resetTopicCountMax) topics and \(resetPartitionCountMax) partitions, which count from 0",
+                validValue: "")
+        }
+    }
+
+    /// The portal asks with its own rights, so any other topic would tell the group's team about others' offsets.
+    private func requireReader(_ group: SeenGroup, of topic: String, field: String, by account: Account) async throws {
+        guard !group.status.topics.contains(where: { $0.name == topic }) else { return }
+        do {
+            let view = try await topicService.entry(of: topic, in: group.status.environment, for: account)
+            let isGranted = view.ownAccess.contains {
+                $0.operation == .read && $0.isInEffect && $0.application.tenantPrefix == group.tenant
+            }
+            if view.showsRecords, account.isPlatformAdmin || view.topic.tenant == group.tenant || isGranted { return }
+        } catch TenancyRefusal.notFound {
+            // The refusal below covers it.
+        }
+        throw TenancyRefusal.invalid(
+            field: field, "has to be a topic that the group reads, or that its team may read",
+            validValue: group.status.topics.first?.name ?? "")
     }
 
     /// Deletes a group that has no members, with its offsets.
@@ -91,7 +130,13 @@ extension GroupService {
 
     package func editableGroup(_ name: String, in environment: String?, by account: Account) async throws -> GroupStatus
     {
-        let group = try await group(name, in: environment, for: account)
+        try await editable(name, in: environment, mayBeNew: false, by: account).status
+    }
+
+    private func editable(_ name: String, in environment: String?, mayBeNew: Bool, by account: Account) async throws
+        -> SeenGroup
+    {
+        let group = try await group(name, in: environment, mayBeNew: mayBeNew, for: account)
         guard group.mayEdit else {
             let owner = group.tenant.map { "the role 'developer' in tenant '\($0)'" }
             throw TenancyRefusal.forbidden(needs: owner ?? "a platform administrator, since nobody owns the group")
@@ -103,7 +148,7 @@ extension GroupService {
                 "the group '\(name)' belongs to the derived topic '\(derived.name)'\(use): replay or delete that")
         }
         try await store.read { try $0.checkWithFeatures(.editGroup(name, environment: group.status.environment)) }
-        return group.status
+        return group
     }
 
     /// The derived topic that reads with the group. Only that topic may move or delete the group's offsets.
@@ -112,7 +157,72 @@ extension GroupService {
     }
 }
 
+extension Replay {
+    fileprivate init(_ response: Admin.GroupOffsetResetResponse, to target: Admin.OffsetTarget, of group: GroupStatus) {
+        let moves = response.partitions.map { reset in
+            let (index, to) = (reset.partition.rawValue, reset.newOffset.rawValue)
+            let origin =
+                reset.previousOffset?.asPosition.rawValue
+                ?? group.topics.first { $0.name == reset.topic }?.partitions.first { $0.index == index }?.start
+            return Move(
+                topic: reset.topic, partition: index, from: reset.previousOffset?.rawValue, to: to,
+                distance: to - (origin ?? to))
+        }
+        self.init(
+            target: target.text, time: target.kind == .timestamp ? target.timestamp : nil, moves: moves,
+            newGroupType: response.isNew ? response.groupType : nil)
+    }
+
+    /// Refuses a plan that does not begin where the caller has seen the group.
+    fileprivate func check(against choices: [NewOffsets.Choice], origin expected: String?) throws {
+        for choice in choices {
+            guard let from = choice.from else { continue }
+            let partitions = choice.partitions.map { Set($0) }
+            let moved = moves.first {
+                $0.topic == choice.topic && partitions?.contains($0.partition) != false && $0.from != from
+            }
+            guard let moved else { continue }
+            throw TenancyRefusal.conflict(
+                .outdated,
+                "the group has committed \(moved.from.map { "offset \($0)" } ?? "nothing") in partition "
+                    + "\(moved.partition) of \(moved.topic), and not offset \(from), so nothing was changed")
+        }
+        if let expected, expected != origin {
+            throw TenancyRefusal.conflict(.outdated, "the group has moved since the preview, so nothing was changed")
+        }
+    }
+
+    /// An offset beyond the log moves the group to the end, so `20271231` or epoch seconds would skip the backlog.
+    fileprivate func checkIsNoTime(_ text: String, at now: Timestamp) throws {
+        let word = text.filter { !$0.isWhitespace }
+        guard time == nil, word.first?.isNumber == true, let number = Int64(word),
+            moves.allSatisfy({ $0.to < number }), let meant = try? TypedTime(word, at: now).start
+        else { return }
+        throw TenancyRefusal.invalid(
+            field: "to", "is beyond the last offset, and could mean '\(Moment(meant).text)' or 'latest'", validValue: ""
+        )
+    }
+}
+
 extension ClusterGroups {
+    /// Asks the cluster for a reset, and throws if it fails in any partition.
+    fileprivate func reset(_ request: Admin.GroupOffsetResetRequest) async throws -> Admin.GroupOffsetResetResponse {
+        let response = try await changingStopped(request.groupID) { try await $0.call(Admin.groupOffsetReset, request) }
+        guard let failed = response.partitions.first(where: { $0.error != nil }), let error = failed.error else {
+            return response
+        }
+        let place = "partition \(failed.partition) of \(failed.topic)"
+        if request.validateOnly, error.code == .notFound {
+            throw TenancyRefusal.invalid(field: "selection", "names \(place), which does not exist", validValue: "")
+        }
+        if request.validateOnly, error.code == .refused, failed.previousOffset == nil {
+            throw TenancyRefusal.conflict(
+                .wrongState, "nothing is committed in \(place): use earliest, latest, an offset or a time")
+        }
+        let rest = request.validateOnly ? "nothing was changed" : "other partitions may have moved, so try again"
+        throw ClusterTrouble.unable(environment: cluster.name, because: "\(place) fails (\(error.message)); \(rest)")
+    }
+
     /// Runs a change that the cluster refuses while a group has members.
     fileprivate func changingStopped<Value>(
         _ group: String, _ change: (AdminClient) async throws -> Value
@@ -121,7 +231,8 @@ extension ClusterGroups {
         do {
             return try await change(admin)
         } catch let error as RPCError where error.reason == "NON_EMPTY_GROUP" {
-            throw TenancyRefusal.conflict(.inUse, "the consumer group '\(group)' has members: stop its consumers first")
+            throw TenancyRefusal.conflict(
+                .inUse, "the consumer group '\(group)' has members: \(NewOffsets.membersAdvice)")
         } catch let error as RPCError where error.code == .notFound {
             throw TenancyRefusal.notFound("consumer group", name: group)
         }
@@ -129,17 +240,17 @@ extension ClusterGroups {
 }
 
 extension Admin.OffsetTarget {
-    fileprivate static func parse(_ text: String, at now: Timestamp) throws -> (target: Self, word: String) {
-        let word = text.lowercased().filter { !$0.isWhitespace }
-        if word == "earliest" || word == "latest" {
-            return (.with { $0.kind = word == "earliest" ? .earliest : .latest }, word)
-        }
+    fileprivate static func parse(_ text: String, at now: Timestamp) throws -> Self {
+        let word = text.filter { !$0.isWhitespace }
+        // A plain number of 13 digits counts milliseconds since 1970.
+        let isEpochTime = word.count == 13 && word.allSatisfy(\.isNumber)
+        if !isEpochTime, let position = Self(position: word) { return position }
         guard let time = try ReplayTime.read(text, field: "to", at: now) else {
             throw TenancyRefusal.invalid(
                 field: "to",
-                "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
-                validValue: "yesterday")
+                "has to be earliest, latest, an offset, +N or -N, yesterday, an age such as 2h, or a time such as "
+                    + "2027-12-31T18:00", validValue: "yesterday")
         }
-        return (.with { ($0.kind, $0.timestamp) = (.timestamp, time) }, "\(time.rawValue)")
+        return .with { ($0.kind, $0.timestamp) = (.timestamp, time) }
     }
 }

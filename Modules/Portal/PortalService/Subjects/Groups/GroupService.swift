@@ -86,9 +86,16 @@ package struct GroupService: SubjectService {
 
     /// Asks the cluster, and falls back on the last reading.
     ///
+    /// - Parameter mayBeNew: Whether a group that does not exist counts as an empty one.
     /// - Throws: `.notFound` also if the account may not see the group, so that it cannot discover others' groups.
-    package func group(_ name: String, in environment: String? = nil, for account: Account) async throws -> SeenGroup {
-        let status = name.isEmpty ? nil : try await self.environment(environment).groups.describe(name)
+    package func group(
+        _ name: String, in environment: String? = nil, mayBeNew: Bool = false, for account: Account
+    ) async throws -> SeenGroup {
+        let cluster = try self.environment(environment)
+        var status = name.isEmpty ? nil : try await cluster.groups.describe(name)
+        if status == nil, mayBeNew, !name.isEmpty {
+            status = GroupStatus(name, in: cluster.name, state: "Empty", members: [], topics: [], at: clock.now)
+        }
         guard let status, let group = try await seen([status], by: account).first else {
             throw TenancyRefusal.notFound("consumer group", name: name)
         }

@@ -54,14 +54,13 @@ struct GroupAPI: SubjectAPI {
     private func reset(_ call: Call, _ new: NewOffsets) async throws -> OK<MovedOffsets> {
         let isDryRun = new.dryRun ?? false
         let replay = try await service.groups.reset(
-            group: call.path("group"), topic: new.topic, to: new.to, isDryRun: isDryRun, in: call.query(.environment),
-            by: call.account)
+            group: call.path("group"), new, in: call.query(.environment), by: call.account)
         return OK(
             MovedOffsets(
                 dryRun: isDryRun, repeated: replay.repeatedCount, skipped: replay.skippedCount,
                 partitions: replay.moves.map {
                     .init(topic: $0.topic, partition: $0.partition, from: $0.from, to: $0.to)
-                }))
+                }, newGroupType: replay.newGroupType))
     }
 }
 

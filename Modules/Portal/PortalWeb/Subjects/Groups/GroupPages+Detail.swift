@@ -28,17 +28,24 @@ extension GroupPages {
         } else if seen.mayEdit {
             head.mainAction = PageLink("Replay", href(GroupPath.replay(of: group.name), in: environment))
         }
+        let isMember = seen.role != nil
+        let next = isMember ? await nextRecordPanel(of: group, maySkip: seen.mayEdit && derived == nil, visit) : nil
+        let stuck = (isMember ? group.stuckPlace : nil).map {
+            PageLink("Show the record", nextRecordHref(of: group, topic: $0.topic, partition: $0.partition))
+        }
         let present = Stack([
             Self.staleWarning([group]), Tiles(group.facts(presentRates: seen.presentRates)),
-            Callout(group.explanation, group.tone), group.uncommittedNote, group.migrationNote,
+            Callout(group.explanation, group.tone, link: stuck), group.uncommittedNote, group.migrationNote,
         ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
-        let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
+        let details = Stack([
+            partitionsPanel(of: group, linksRecords: isMember), seen.role == nil ? nil : group.membersPanel,
+        ])
         let path = href(GroupPath.page(group.name), in: environment)
         let moved = Callout("The offsets have moved. Start the consumers again.", .good)
         let parts: [(any PageContent)?] = [
             visit.values.filled("moved") != nil && group.members.isEmpty ? moved : nil,
-            Refreshing(id: "lag", from: path, everySeconds: 10, present),
+            Refreshing(id: "lag", from: path, everySeconds: 10, present), next,
             Panel(lagOf: group.topics.map { ($0.name, $0) }, at: path, visit),
             Refreshing(id: "partitions", from: path, everySeconds: 10, details),
             seen.role == nil ? nil : settingsPanel(of: group), letters,
@@ -54,7 +61,7 @@ extension GroupPages {
         return .seeOther(GroupPath.list.with("environment", visit.environment), .deleted)
     }
 
-    private func partitionsPanel(of group: GroupStatus) -> Panel {
+    private func partitionsPanel(of group: GroupStatus, linksRecords: Bool) -> Panel {
         let isShare = group.kind == .share
         var readers: [String: [String]] = [:]
         for member in group.members {
@@ -71,12 +78,15 @@ extension GroupPages {
             let reader = readers["\(topic)/\(lag.index)"].map {
                 $0.count == 1 ? $0[0] : "\($0.count) members"
             }
+            let next =
+                linksRecords && lag.lag ?? 0 > 0 ? nextRecordHref(of: group, topic: topic, partition: lag.index) : nil
             var cells: [TableView.Cell] = [
                 .init(topic, href: href(GroupPath.consumers(of: topic), in: group.environment)),
                 .init("\(lag.index)"),
                 .init(lag.lag.map(Wording.grouped) ?? "–"),
                 .init(age < 1_000 ? "–" : Wording.duration(milliseconds: age), isWarning: age >= 60_000),
-                .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
+                .init(lag.committed.map { "\($0)" } ?? "nothing", href: next),
+                .init(lag.end.map { "\($0)" } ?? "no leader"),
             ]
             if isShare { cells.insert(.init(lag.inFlightCount.map(Wording.grouped) ?? "–"), at: 3) }
             return cells + [.init(reader ?? "–")]

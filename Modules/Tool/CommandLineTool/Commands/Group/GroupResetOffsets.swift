@@ -13,15 +13,17 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
         commandName: "reset-offsets", abstract: "Resets the committed offsets of a group that has no members.",
         discussion: """
             Shows for each partition where the group stands and where it would stand, and asks; without a terminal it needs \
-            --yes. Stop the consumers first: a group with members is refused. For a share group it moves the start \
-            offsets, and forgets the delivery counts of the records in flight. With --topic it creates a group that does \
-            not exist; --type says of which kind.
+            --yes. The consumers have to stop first. In a terminal or with --wait it waits for that, and otherwise a \
+            group with members is refused. For a share group it moves the start offsets, and forgets the delivery \
+            counts of the records in flight. With --topic it creates a group that does not exist; --type says of which \
+            kind.
 
             EXAMPLES:
               myelin group reset-offsets billing --to earliest --dry-run
               myelin group reset-offsets billing --to 2026-03-01T12:00:00Z --topic orders
               myelin group reset-offsets billing --to 2h --topic orders:0,1 --yes
               myelin group reset-offsets billing --to -100 --yes
+              myelin group reset-offsets billing --to 1201 --topic orders:2 --wait --yes
               myelin group reset-offsets workers --type share --topic jobs --to earliest
             """)
 
@@ -45,16 +47,15 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             valueName: "type"))
     var type: String?
 
+    @Flag(help: "Wait for the consumers to stop, also without a terminal or in a dry run.")
+    var wait = false
+
+    @Option(help: ArgumentHelp("How long to wait for the consumers to stop.", valueName: "duration"))
+    var timeout = DurationArgument(milliseconds: 600_000)
+
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var team: TeamOptions
     @OptionGroup var common: CommonOptions
-
-    var nodeOptions: KeyValuePairs<String, Bool> {
-        [
-            "--type": type != nil, "a second --topic": topic.count > 1,
-            "--topic with partitions": topic.contains { !$0.message.partitions.isEmpty },
-        ]
-    }
 
     func validate() throws {
         if let type, !["consumer", "share"].contains(type) {
@@ -69,7 +70,7 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             context.console.note("--to is \(TimeText.format(target.kind == .timestamp ? target.timestamp : age))")
         }
         let selection = topic.map(\.message)
-        let planned = try await reset(cluster, selection, target, validateOnly: true)
+        let planned = try await planOnceStopped(cluster, selection, in: context)
         let plan = planned.partitions
         // An offset beyond the log moves the group to the end, so a timestamp without its @ would skip the backlog.
         if target.kind == .offset, target.offset.rawValue >= 1_000_000_000_000,
@@ -97,6 +98,27 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             "Move the offsets?", unless: confirmation.yes)
         let done = try await reset(cluster, selection, target, validateOnly: false).partitions
         try await show(done, OffsetResetReport(resets: done, isPlan: false, newType: new), cluster, context)
+    }
+
+    /// The reason of the refusal for a group that has members.
+    static let membersReason = "NON_EMPTY_GROUP"
+
+    private func planOnceStopped(
+        _ cluster: some ClusterSession, _ selection: [Admin.TopicPartitions], in context: CommandEnvironment
+    ) async throws -> Admin.GroupOffsetResetResponse {
+        let waits = wait || (context.terminal.isInteractive && !confirmation.validateOnly)
+        let start = ContinuousClock.now
+        var hasTold = false
+        while true {
+            do {
+                return try await reset(cluster, selection, to.target, validateOnly: true)
+            } catch let error as RPCError where error.reason == Self.membersReason {
+                guard waits, start.duration(to: .now) < .milliseconds(timeout.milliseconds) else { throw error }
+                if !hasTold { context.console.note("waiting for the consumers of group \(id) to stop".printable) }
+                hasTold = true
+                try await Task.sleep(for: .seconds(1))
+            }
+        }
     }
 
     /// How long to retry. A cluster's first group creates its coordinator, which takes a moment.

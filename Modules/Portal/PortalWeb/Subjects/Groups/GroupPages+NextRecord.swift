@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+internal import Text
+
+// The record at which a group stands in one partition, and the way to skip it.
+extension GroupPages {
+    private static let nextRecordID = "next-record"
+
+    /// The group's page with the next record of one partition.
+    func nextRecordHref(of group: GroupStatus, topic: String, partition: Int32) -> PagePath {
+        href(GroupPath.page(group.name), in: group.environment).with("topic", topic).with("partition", partition)
+            .at(Self.nextRecordID)
+    }
+
+    /// The next record of the partition that the address names, or else of the one in which the group is stuck.
+    ///
+    /// The page does not refresh it, so *Skip* always means the record that the visitor has read.
+    func nextRecordPanel(of group: GroupStatus, maySkip: Bool, _ visit: Visit) async -> Panel? {
+        let named = Int32(visit.values["partition"]).map { (topic: visit.values["topic"], partition: $0) }
+        guard visit.refreshedPart == nil, let place = named ?? group.stuckPlace,
+            let next = await service.groups.nextRecord(
+                of: group, topic: place.topic, partition: place.partition, for: visit.account, from: visit.host)
+        else { return nil }
+        let page = href(RecordPath.page(of: next.topic, "\(next.partition)", "\(next.offset)"), in: group.environment)
+        var properties: [(String, TableView.Cell)] = [
+            ("Record", .init("offset \(next.offset) of partition \(next.partition) of \(next.topic)", href: page))
+        ]
+        if let record = next.record {
+            properties.append(("Time", .init(TimeText(record.timestamp).exact)))
+            properties.append(("Key", .init(record.plainKey ?? record.key ?? "none")))
+        }
+        let skip = href(GroupPath.replay(of: group.name), in: group.environment).with("topic", next.topic)
+            .with("partitions", next.partition).with("from", next.committed).with("to", "offset:\(next.offset + 1)")
+            .with("preview", 1)
+        let advice =
+            group.kind == .share
+            ? "After a skip, the group gets the later records again, also those that it has finished."
+            : "A consumer that commits in batches may be failing on a later record, so check the offset in its log."
+        let parts: [(any PageContent)?] = [
+            Properties(properties), next.record.map { CodeBlock($0.plainValue ?? $0.value ?? "null") },
+            next.absence.map { Callout($0, .neutral) },
+            maySkip ? Callout(advice) : nil,
+            maySkip ? PostButton(csrf: visit.session.csrfToken, label: "Skip", href: skip, style: "") : nil,
+        ]
+        var panel = Panel(
+            "Next record", text: "This is the first record that the group has not committed there.", parts)
+        panel.sectionID = Self.nextRecordID
+        return panel
+    }
+}
+
+extension GroupStatus {
+    var stuckPlace: (topic: String, partition: Int32)? {
+        guard case .stuck(let topic, let partition) = cause else { return nil }
+        return (topic, partition)
+    }
+}
