@@ -96,7 +96,7 @@ extension GroupService {
         else {
             throw TenancyRefusal.invalid(
                 field: "selection",
-                "can name up to \(resetTopicCountMax) topics and \(resetPartitionCountMax) partitions, which count from 0",
+                "can name up to \(resetTopicCountMax) topics and \(resetPartitionCountMax) partitions, counted from 0",
                 validValue: "")
         }
     }
@@ -235,6 +235,8 @@ extension ClusterGroups {
                 .inUse, "the consumer group '\(group)' has members: \(NewOffsets.membersAdvice)")
         } catch let error as RPCError where error.code == .notFound {
             throw TenancyRefusal.notFound("consumer group", name: group)
+        } catch let error as RPCError where [.refused, .invalidRequest].contains(error.code) && !error.isRetryable {
+            throw TenancyRefusal.conflict(.upstreamRefused, error.message)
         }
     }
 }
