@@ -12,6 +12,7 @@ from urllib.parse import quote
 import pytest
 from confluent_kafka import Consumer, TopicPartition
 
+from harness.portal import command_line
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered, values
 from harness.protocol import wire
@@ -47,6 +48,13 @@ def tool(portal, team, *arguments):
     token = team.account.session.headers["authorization"].split()[1]
     done = portal.node.myelin(*arguments, "--portal", portal.address, "--output", "json", environment={"MYELIN_TOKEN": token})
     return json.loads(done.stdout)
+
+
+def reset_offsets(portal, team, group, *flags):
+    """Runs the tool with only a portal login, and returns the new offsets."""
+    done = command_line.tool(portal, team.account, "group", "reset-offsets", group, *flags, "--output", "json")
+    assert done.returncode == 0, done.stderr
+    return [each["newOffset"] for each in json.loads(done.stdout)["partitions"]]
 
 
 def spring(topic, offset, message="For input string: ten"):
@@ -142,7 +150,7 @@ def test_the_portal_takes_every_reset_of_the_tool(portal, company):
     assert not company.daily.write(own, [{"value": "order", "partition": number % 3} for number in range(12)])
 
     def reset(*flags):
-        return [each["newOffset"] for each in tool(portal, team, "group", "reset-offsets", group, "--yes", *flags)["partitions"]]
+        return reset_offsets(portal, team, group, "--yes", *flags)
 
     def refusal(status, **wish):
         return answered(team.account.post(f"groups/{group}/reset", {"to": "+1"} | wish), status)
@@ -170,7 +178,7 @@ def test_a_skip_shows_the_masked_record_waits_for_the_consumers_and_passes_only_
     with ThreadPoolExecutor() as pool, closing(Consumer(job.config | {"group.id": group, "enable.auto.commit": False})) as consumer:
         consumer.subscribe([topic])
         until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
-        waiting = pool.submit(tool, portal, team, "group", "reset-offsets", group, "--to", "3", "--dry-run", "--wait")
+        waiting = pool.submit(reset_offsets, portal, team, group, "--to", "3", "--dry-run", "--wait")
         browser.visit(f"groups/{group}")
         browser.click("a[href$='#next-record']")
         assert "<b>order 1" in browser.text("#next-record") and ADDRESS not in browser.text()
@@ -178,7 +186,7 @@ def test_a_skip_shows_the_masked_record_waits_for_the_consumers_and_passes_only_
         browser.click("=Skip")
         assert "Waiting for the consumers to stop" in browser.text()
         browser.examine("skip-waits")
-    assert waiting.result()["partitions"][0]["newOffset"] == 3
+    assert waiting.result() == [3]
     until(lambda: "skips 1 record" in browser.text())
     skip = browser.run("location.pathname.slice(1) + location.search")
     browser.click("=Move the offsets")

@@ -12,7 +12,7 @@ extension GroupPages {
         [.get(GroupPath.replay(of: ":group"), showReplay), .post(GroupPath.replay(of: ":group"), replay)]
     }
 
-    private static let previewPart = "preview"
+    private static let previewPart = "reset-preview"
 
     /// An address with a target shows its preview, so that a link can propose a reset, and the script can ask again.
     @Sendable private func showReplay(_ visit: Visit) async throws -> PageAnswer {
