@@ -160,7 +160,7 @@ def test_the_portal_takes_every_reset_of_the_tool(portal, company):
     assert reset("--to", "-1", "--dry-run") == [1, 2, 1]
     assert reset("--to", "70h", "--topic", company.topic, "--dry-run") == [2]
     assert "nothing is committed" in refusal(409, topic=own)["detail"]
-    assert refusal(409, selection=[{"topic": own, "partitions": [1], "from": 2}])["code"] == "outdated"
+    assert refusal(409, selection=[{"topic": own, "partitions": [1], "from": 2}])["type"].endswith("outdated")
     assert "is a classic group" in refusal(409, type="share")["detail"]
     for selection in ([], *([{"topic": own, "partitions": each}] for each in ([], [-1], [3])), [{"topic": company.shop.topic("closed")}]):
         assert refusal(422, selection=selection)["field"] == "selection"
