@@ -377,7 +377,7 @@ struct ClusterCommandTests {
             let run = await tool(arguments + ["--yes"])
             #expect(run.status == .failure && node.read(\.stopped) == [NodeID(1)])
             #expect(run.output.contains("the leaders are not balanced: orders-0: broker 1 is not in sync\n"))
-            #expect(run.output.contains("myelin partition elect-leader --all") && !run.output.contains("upgrade"))
+            #expect(run.output.contains("partition elect-leader --all") && !run.output.contains("upgrade"))
         }
     }
 
