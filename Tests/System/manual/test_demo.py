@@ -240,7 +240,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         assert "milk" not in browser.text()
         assert not re.search(r"card-\d", browser.run("document.body.textContent"))
         browser.click("=Overview")
-        shows("5-overview", r"Throughput \d+ records/s", "tills.sales-rejected")
+        shows("5-overview", r"Throughput [\d.,]+ records/s", "tills.sales-rejected")
         browser.click("=Lineage")
         shows("5-lineage", "tills.checkout", "marketing.offers")
 
