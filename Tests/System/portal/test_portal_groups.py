@@ -165,6 +165,9 @@ def test_the_portal_takes_every_reset_of_the_tool(portal, company):
     for selection in ([], *([{"topic": own, "partitions": each}] for each in ([], [-1], [3])), [{"topic": company.shop.topic("closed")}]):
         assert refusal(422, selection=selection)["field"] == "selection"
     assert reset("--to", "current") == [2, 3, 2]
+    single = f"{team.name}.single"
+    assert reset_offsets(portal, team, single, "--yes", "--to", "1", "--topic", f"{own}:0") == [1]
+    assert reset_offsets(portal, team, single, "--yes", "--to", "+1") == [2]
     assert company.shop.account.post(f"groups/{team.name}.foreign/reset", {"topic": company.topic, "to": "0"}).status_code == 404
 
 

@@ -145,7 +145,7 @@ actor DerivedRunner {
         if hasAllRows, !hasStarted { reportAt = tools.now }
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        if hasAllRows { try await endLoading(of: ends.output) }
+        if hasAllRows, try await !maybeEndLoading(of: ends.output) { return .behind }
         if hasAllRows || !isAggregate || own.isEmpty { hasStarted = true }
         let needsMaintenance = await aggregate?.needsMaintenance() == true
         wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
@@ -316,12 +316,17 @@ actor DerivedRunner {
         activeAt = tools.now
     }
 
-    /// From now on, the brokers answer that a key is missing.
-    private func endLoading(of output: Admin.TopicDescription) async throws {
+    /// Lets the brokers answer that a key is missing.
+    ///
+    /// - Returns: False while the marker of the last commit has yet to reach the output.
+    private func maybeEndLoading(of output: Admin.TopicDescription) async throws -> Bool {
         let name = TopicSetting.isAggregateLoading.name
-        guard output.setting(name)?.lowercased() == "true" else { return }
+        guard output.setting(name)?.lowercased() == "true" else { return true }
+        let partitions = try await context.source.brokers.partitions(of: [output.name])
+        guard partitions.allSatisfy({ $0.error == nil && $0.lastStableOffset >= $0.logEndOffset }) else { return false }
         try await context.source.brokers.removeSetting(name, of: output.name)
         await facts.expire()
+        return true
     }
 
     /// Takes a step that changes the groups. They are of no further use if it fails.

@@ -73,8 +73,10 @@ extension GroupService {
         guard !isDryRun else { return plan }
         request.validateOnly = false
         // Of two requests that have both passed the checks, the second would shift the group once more.
-        if target.kind == .shiftBy, plan.moves.count == 1 {
-            request.target = .with { ($0.kind, $0.offset) = (.offset, Offset(plan.moves[0].to)) }
+        if target.kind == .shiftBy, plan.moves.count == 1, let move = plan.moves.first {
+            request.target = .with { ($0.kind, $0.offset) = (.offset, Offset(move.to)) }
+            // Unlike a shift, an offset would also reach the partitions in which nothing is committed.
+            request.selection = [.with { ($0.topic, $0.partitions) = (move.topic, [PartitionIndex(move.partition)]) }]
         }
         let done = try await groups.reset(request)
         _ = try? await groups.describe(name)

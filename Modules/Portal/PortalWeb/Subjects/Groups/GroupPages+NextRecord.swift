@@ -31,9 +31,15 @@ extension GroupPages {
             properties.append(("Time", .init(TimeText(record.timestamp).exact)))
             properties.append(("Key", .init(record.plainKey ?? record.key ?? "none")))
         }
-        let skip = href(GroupPath.replay(of: group.name), in: group.environment).with("topic", next.topic)
-            .with("partitions", next.partition).with("from", next.committed).with("to", "offset:\(next.offset + 1)")
-            .with("preview", 1)
+        func button(_ label: String, movingTo offset: Int64) -> PostButton {
+            let reset = href(GroupPath.replay(of: group.name), in: group.environment).with("topic", next.topic)
+                .with("partitions", next.partition).with("from", next.committed).with("to", "offset:\(offset)")
+            return PostButton(csrf: visit.session.csrfToken, label: label, href: reset.with("preview", 1), style: "")
+        }
+        let followsGap = maySkip && next.offset > next.committed
+        let gap =
+            "The offsets from \(next.committed) to this record have no committed record. A consumer that also reads "
+            + "aborted transactions may be failing on one of those."
         let advice =
             group.kind == .share
             ? "After a skip, the group gets the later records again, also those that it has finished."
@@ -41,8 +47,9 @@ extension GroupPages {
         let parts: [(any PageContent)?] = [
             Properties(properties), next.record.map { CodeBlock($0.plainValue ?? $0.value ?? "null") },
             next.absence.map { Callout($0, .neutral) },
-            maySkip ? Callout(advice) : nil,
-            maySkip ? PostButton(csrf: visit.session.csrfToken, label: "Skip", href: skip, style: "") : nil,
+            followsGap ? Callout(gap, .warning) : nil,
+            followsGap ? button("Move to this record", movingTo: next.offset) : nil,
+            maySkip ? Callout(advice) : nil, maySkip ? button("Skip", movingTo: next.offset + 1) : nil,
         ]
         var panel = Panel(
             "Next record", text: "This is the first record that the group has not committed there.", parts)
