@@ -253,7 +253,14 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         close(context, after: limits.handlerMilliseconds)
         switch part {
         case .head(let head): return context.writeAndFlush(wrapOutboundOut(.head(head)))
-        case .body(let bytes): return context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))))
+        case .body(let bytes):
+            let written = context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))))
+            // Once the reader has taken a part, an endless answer may be as quiet as an idle connection.
+            written.assumeIsolated().whenSuccess {
+                guard case .streaming(_, isEndless: true) = self.state else { return }
+                self.close(context, after: self.limits.idleMilliseconds)
+            }
+            return written
         case .end: return context.writeAndFlush(wrapOutboundOut(.end(nil)))
         }
     }
