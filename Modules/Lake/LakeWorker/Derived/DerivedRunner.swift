@@ -141,7 +141,7 @@ actor DerivedRunner {
         if let failure = await partitions.takeFailure() { throw failure }
         try await tombstones?.note(partitions.offsets)
         let hasAllRows = await aggregate?.isStale == false
-        // Whoever sees that it runs also sees how many groups it has.
+        // The worker stores the number of groups before it reports that the query runs.
         if hasAllRows, !hasStarted { reportAt = tools.now }
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
