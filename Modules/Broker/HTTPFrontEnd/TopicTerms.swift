@@ -19,6 +19,8 @@ final class TopicTerms: Sendable {
     let isAggregate: Bool
     /// Whether that aggregate has yet to write its first totals.
     let isLoading: Bool
+    /// Whether another cluster takes the topic's writes, and so may have keys that this one lacks.
+    let isMirror: Bool
     /// How long compaction keeps a tombstone.
     let tombstoneMilliseconds: Int64
     /// If so, anonymous requests are refused, because a forger could otherwise leave out the signature.
@@ -34,6 +36,7 @@ final class TopicTerms: Sendable {
         keyFormat = KeyFormat(setting: configs[.keyFormat, of: topic.name])
         isAggregate = configs[.isAggregate, of: topic.name]
         isLoading = configs[.isAggregateLoading, of: topic.name]
+        isMirror = image.mirror(topic.id).map { $0.state != .writable } ?? false
         tombstoneMilliseconds = Int64(configs[.deleteRetentionMilliseconds, of: topic.name])
         hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }

@@ -10,6 +10,7 @@ from confluent_kafka import KafkaException
 
 from harness import links
 from harness.cluster import Cluster
+from harness.http_reads import look_up, value_of
 from harness.links import Site, assert_same, until_trouble
 from harness.producer import Producer
 from harness.waiting import PATIENCE, briefly, until
@@ -109,6 +110,9 @@ def test_the_gaps_of_compaction_stay(source, target, topic):
     links.link(target, source, topic, topic)
     assert_same(source, target, topic)
     assert sorted(links.dump(target, topic))[:2] == [(0, 0), (0, 156)]
+    # A key that the mirror lacks may be on its way.
+    assert [look_up(site.registry, topic, "never").status_code for site in (source, target)] == [404, 409]
+    assert value_of(target.registry, topic, "once") == "kept"
 
 
 def test_a_log_that_begins_inside_a_batch_begins_there_on_the_mirror(source, target, topic):

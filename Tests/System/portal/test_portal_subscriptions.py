@@ -392,24 +392,28 @@ def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookS
     old, new = own_site("eu-west", settings=settings), own_site("eu-north", settings=settings)
     primary, standby = SitePortal(old), SitePortal(new)
     shop = Team(primary, "shop")
-    orders, refunds = shop.topic("orders"), shop.topic("refunds")
+    orders, refunds, returns = shop.topic("orders"), shop.topic("refunds"), shop.topic("returns")
     # The source's leader epochs then differ from those that the mirrors stamp.
     old.restart()
     primary.serve([shop], [])
     links.link(new, old, "dr", orders, "--portal")
-    links.link(new, old, "late", refunds)
+    late = {"late": refunds, "gone": returns}
+    for link, topic in late.items():
+        links.link(new, old, link, topic)
     standby.until_refuses("this portal is a standby")
 
     links.produce(old, orders, ["0", "1", "2", "3"])
     stuck = Subscription(shop, orders, Receiver(hooks, refusing(2)))
     until(lambda: stuck.show().get("failingRecord") == "0/2", "the failure", stuck.show)
-    # This one's position reaches the standby in the rows, but the records before that position do not.
-    links.produce(old, refunds, ["0"])
-    links.until_mirrored(old, new, refunds)
-    new.myelin("link", "pause", "late")
-    links.produce(old, refunds, ["1"] * 5)
-    ahead = Subscription(shop, refunds, Receiver(hooks), "latest")
+    # The positions of these two reach the standby in the rows, but the records before those positions do not.
+    for link, topic in late.items():
+        links.produce(old, topic, ["0"])
+        links.until_mirrored(old, new, topic)
+        new.myelin("link", "pause", link)
+        links.produce(old, topic, ["1"] * 5)
+    ahead, untied = (Subscription(shop, topic, Receiver(hooks), "latest") for topic in late.values())
     ahead.catches_up()
+    untied.catches_up()
     for topic in (orders, "_portal"):
         links.until_mirrored(old, new, topic)
 
@@ -419,12 +423,18 @@ def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookS
     time.sleep(14)
     assert stuck.receiver.values == [0, 1]
 
-    new.myelin("link", "failover", "late", "--yes")
-    links.produce(new, refunds, [str(number) for number in range(10, 20)])
+    for link, topic in late.items():
+        new.myelin("link", "failover", link, "--yes")
+        links.produce(new, topic, [str(number) for number in range(10, 20)])
+    new.myelin("link", "delete", "gone", "--yes")
     new.myelin("link", "failover", "dr", "--yes")
     standby.serve([shop], [])
     links.produce(new, orders, ["4"])
     stuck.awaits([0, 1, 2, 3, 4])
     ahead.awaits(list(range(10, 20)))
+    loss = until(lambda: untied.show().get("loss"), "the stop", untied.show)
+    assert "Offsets 0 to 5 of partition 0 may have records" in loss["problem"] and not untied.receiver.posts
+    untied.post("accept-loss", loss=loss["name"])
+    untied.awaits(list(range(15, 20)))
     sent = [record for post in stuck.receiver.posts for record in post.body["records"]]
     assert len({record["id"] for record in sent}) == 5

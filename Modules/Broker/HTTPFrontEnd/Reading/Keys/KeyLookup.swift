@@ -118,6 +118,9 @@ struct KeyLookup {
             return ReaderRefusal(400, "The topic has keys of several forms. Did you mean \(spelling)?")
         }
         let doubt = finding.match == nil ? key.doubt(among: finding.forms, format: admission.view.terms.keyFormat) : nil
+        guard !admission.view.terms.isMirror else {
+            return doubt ?? ReaderRefusal(409, "The topic is a mirror, and has no value for this key. Ask its source.")
+        }
         guard !admission.view.terms.isLoading else { return doubt ?? Self.loading }
         return doubt ?? ReaderRefusal(404, "The topic has no value for this key.")
     }

@@ -13,8 +13,11 @@ public struct SubscriptionStatus: Row, Hashable {
         /// `to` is before `from` if the partition has lost its end. They are equal for tombstones that compaction may
         /// have removed further on.
         public let from, to: Int64
+        /// Whether the records exist, and nothing tells which of them were delivered.
+        let isUnverified: Bool
 
-        public init(partition: PartitionIndex, from: Offset, to: Offset) {
+        public init(partition: PartitionIndex, from: Offset, to: Offset, isUnverified: Bool = false) {
+            self.isUnverified = isUnverified
             self.partition = partition.rawValue
             self.from = from.rawValue
             self.to = to.rawValue
@@ -31,6 +34,10 @@ public struct SubscriptionStatus: Row, Hashable {
             if isCompaction {
                 return "Compaction may have removed tombstones before they were delivered, because the subscription "
                     + "was behind for longer than delete.retention.ms."
+            }
+            if isUnverified {
+                return "Offsets \(from) to \(to - 1) of partition \(partition) may have records that were not "
+                    + "delivered, because the topic has failed over and its link was deleted."
             }
             return from < to
                 ? "Offsets \(from) to \(to - 1) of partition \(partition) were deleted before they were delivered."

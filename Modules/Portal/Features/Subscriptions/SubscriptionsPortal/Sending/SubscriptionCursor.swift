@@ -38,14 +38,18 @@ struct SubscriptionCursor {
         tombstones = TombstoneWatch(caughtUpAt: accepted.contains(where: \.isCompaction) ? nil : caughtUpAt)
         let partitions = try await client.partitions(
             of: subscription.topic, withinMilliseconds: sending.callMilliseconds)
+        var doubts: [SubscriptionStatus.Gap] = []
         if let checkpoint {
             if checkpoint.hasBegun {
                 positions = try await client.positions(
                     of: partitions, in: subscription.group, withinMilliseconds: sending.callMilliseconds)
             }
-            for (partition, stored) in zip(partitions, try await positions(in: checkpoint))
-            where positions[partition] == nil {
-                move(partition, to: stored.offset, after: stored.epoch)
+            if let known = try await positions(in: checkpoint) {
+                for (partition, stored) in zip(partitions, known) where positions[partition] == nil {
+                    move(partition, to: stored.offset, after: stored.epoch)
+                }
+            } else {
+                doubts = try await rewind(partitions, from: checkpoint)
             }
         } else {
             for (partition, offset) in try await firstOffsets(of: partitions) { move(partition, to: offset) }
@@ -55,6 +59,7 @@ struct SubscriptionCursor {
             let partition = TopicPartition(topic: subscription.topic, partition: PartitionIndex(gap.partition))
             if let end = positions[partition].flatMap({ gap.end(for: $0.offset) }) { move(partition, to: end) }
         }
+        if !doubts.allSatisfy(accepted.contains) { try await stop(at: doubts) }
         try await saveCheckpoint()
     }
 
@@ -121,9 +126,7 @@ struct SubscriptionCursor {
             }
         }
         guard !outside.isEmpty else { return unavailable }
-        let (earliest, latest) = (
-            try await offsets(of: outside, at: .earliest), try await offsets(of: outside, at: .latest)
-        )
+        let (earliest, latest) = try await bounds(of: outside)
         let gaps = outside.compactMap { partition -> SubscriptionStatus.Gap? in
             guard let from = positions[partition]?.offset, let first = earliest[partition], let end = latest[partition],
                 case let to = max(first, min(from, end)), to != from
@@ -161,13 +164,16 @@ struct SubscriptionCursor {
 
     /// By partition. A mirror that has taken over has its own leader epochs, and its own records from the handover on.
     /// The checkpoint can lie beyond that, because the rows may have been mirrored further than the topic.
-    private func positions(in checkpoint: SubscriptionCheckpoint) async throws -> [ReadPosition] {
+    ///
+    /// - Returns: Nil if the brokers no longer know the handovers, because the link was deleted.
+    private func positions(in checkpoint: SubscriptionCheckpoint) async throws -> [ReadPosition]? {
         var handovers: [Admin.Handover] = []
         if let earlier = checkpoint.topicID, earlier != sending.permit.topicID {
             let request = Admin.SuccessionListRequest.with { $0.topics = [subscription.topic] }
             let succession = try await sending.cluster.admin.call(Admin.successionList, request).topics.first
             guard succession?.state != "takingOver" else { throw Superseded() }
             handovers = succession?.handovers ?? []
+            guard !handovers.isEmpty else { return nil }
         }
         return checkpoint.offsets.enumerated().map { index, offset in
             guard handovers.isEmpty else {
@@ -177,6 +183,29 @@ struct SubscriptionCursor {
             let epoch = index < checkpoint.epochs.count ? LeaderEpoch(checkpoint.epochs[index]) : .none
             return ReadPosition(offset: Offset(offset), epoch: epoch)
         }
+    }
+
+    /// Moves the partitions that have no position to their start.
+    ///
+    /// - Returns: The offsets below the checkpoint, which may hold other records than those that were delivered.
+    private mutating func rewind(_ partitions: [TopicPartition], from checkpoint: SubscriptionCheckpoint) async throws
+        -> [SubscriptionStatus.Gap]
+    {
+        let (earliest, latest) = try await bounds(of: partitions)
+        return zip(partitions, checkpoint.offsets).compactMap { partition, offset in
+            guard positions[partition] == nil, let first = earliest[partition], let end = latest[partition] else {
+                return nil
+            }
+            let (from, to) = (min(first, Offset(offset)), min(end, Offset(offset)))
+            move(partition, to: from)
+            return from < to ? .init(partition: partition.partition, from: from, to: to, isUnverified: true) : nil
+        }
+    }
+
+    private func bounds(of partitions: [TopicPartition]) async throws
+        -> (earliest: [TopicPartition: Offset], latest: [TopicPartition: Offset])
+    {
+        (try await offsets(of: partitions, at: .earliest), try await offsets(of: partitions, at: .latest))
     }
 
     private func firstOffsets(of partitions: [TopicPartition]) async throws -> [TopicPartition: Offset] {
