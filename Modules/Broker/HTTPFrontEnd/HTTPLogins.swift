@@ -46,7 +46,7 @@ final class HTTPLogins: Sendable {
             guard let login else {
                 return reply(client(stranger, showing: certificate, on: shard).flatMap { admit($0, shard) })
             }
-            recent.authenticate(login, of: stranger, on: shard) { [self] outcome in
+            recent.authenticate(login, of: stranger, request.label, on: shard) { [self] outcome in
                 switch outcome {
                 case .success(let client?): reply(admit(client, shards[home]))
                 case .success(nil):
@@ -92,6 +92,10 @@ final class HTTPLogins: Sendable {
         }
         return .success(client)
     }
+}
+
+extension HTTPRequest {
+    var label: ClientLabel { ClientLabel(clientID: ProxiedConnection.clientID, software: headers["user-agent"]) }
 }
 
 extension EventRefusal {

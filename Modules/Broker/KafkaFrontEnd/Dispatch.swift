@@ -43,7 +43,11 @@ struct Dispatcher {
                     return refuse(frame, api, header, on: connection)
                 }
                 let now = shard.now
-                guard connection.login.admits(api, at: now) else { return connection.reject(.notLoggedIn) }
+                guard connection.login.admits(api, at: now) else {
+                    let cause = connection.login.isProved ? "its login has expired" : "this listener demands a login"
+                    return reject(api, of: header.clientID, on: connection, .notLoggedIn, because: cause)
+                }
+                connection.count(api, clientID: header.clientID, at: now)
                 let context = RequestContext(
                     connection: connection, slot: slot, api: api, version: header.apiVersion,
                     correlationID: header.correlationID, clientID: header.clientID, arrival: now,
@@ -89,7 +93,15 @@ struct Dispatcher {
         shard.logger.warning(
             "client '\(client)' at \(host) sends version \(version) of \(api.name), and only \(versions.lowerBound) to \(versions.upperBound) are served: disconnecting it",
             limitedBy: "version of \(api.name)")
-        connection.reject(.unsupportedVersion)
+        let cause = "the broker does not serve version \(version) of this request"
+        reject(api, of: String(client), on: connection, .unsupportedVersion, because: cause)
+    }
+
+    private func reject(
+        _ api: APIKey, of clientID: String?, on connection: KafkaConnection, _ reason: RejectReason, because cause: String
+    ) {
+        shard.clients.noteRefusal(of: api.name, by: connection.client, connection.label(clientID: clientID), because: cause)
+        connection.reject(reason)
     }
 
     private func dispatch(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {

@@ -90,6 +90,12 @@ package final class KafkaConnection: FrameHandler {
         didSet { mistakesEmptyBatches = EmptyBatches.areMistaken(by: software) }
     }
     private(set) var mistakesEmptyBatches = false
+    /// Where its requests are counted for the list of clients; nil while it is not listed.
+    private(set) var row: ClientRow?
+    /// When it may ask for a row again, after the list has had no room.
+    private var unlistedUntil: Instant?
+    /// Whether it has asked for a group's coordinator, which suggests that it wants to read.
+    var hasSoughtGroup = false
 
     /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?
@@ -239,6 +245,7 @@ package final class KafkaConnection: FrameHandler {
         unansweredByteCount = 0
         inTurn = [:]
         fetchSession = nil
+        leaveRow()
         forwardOrigin?.close()
         for session in shareSessions.values.sorted(by: { $0.state.id < $1.state.id }) { close(session) }
         kafka.loggedInConnections[ObjectIdentifier(self)] = nil
@@ -274,6 +281,36 @@ package final class KafkaConnection: FrameHandler {
         stream?.resumeReading()
     }
 
+    // MARK: The list of clients
+
+    private static let unlistedMilliseconds: Int64 = 10_000
+
+    func label(clientID: String?) -> ClientLabel {
+        let name = software.version.isEmpty ? software.name : "\(software.name) \(software.version)"
+        return ClientLabel(clientID: clientID, software: name)
+    }
+
+    /// Counts a request. Only the first one with a client id looks for the row.
+    func count(_ api: APIKey, clientID: String?, at now: Instant) {
+        if let row, row.has(clientID: clientID) { return row.countRequest(at: now) }
+        // The answer to this request has yet to name the software.
+        guard api != .apiVersions else { return }
+        guard login.isProved else { return login.clientID = clientID }
+        if let unlistedUntil, now < unlistedUntil { return }
+        leaveRow()
+        row = shard.clients.row(of: client, label(clientID: clientID))
+        unlistedUntil = row == nil ? now.advanced(byMilliseconds: Self.unlistedMilliseconds) : nil
+        row?.connectionCount += 1
+        // The HTTP port has counted the request that this one serves.
+        if !(stream is ProxiedConnection) { row?.countRequest(at: now) }
+    }
+
+    private func leaveRow() {
+        row?.connectionCount -= 1
+        row?.see(at: shard.now)
+        row = nil
+    }
+
     // MARK: Authentication
 
     /// Records a successful login.
@@ -289,6 +326,7 @@ package final class KafkaConnection: FrameHandler {
         selectGroups()
         if let loginTimer { shard.cancel(loginTimer) }
         (loginTimer, rates) = (nil, nil)
+        if let clientID = login.clientID.take() { count(.saslAuthenticate, clientID: clientID, at: shard.now) }
         joinBudgets(clientID: nil)
         (produceRoute, fetchRoute) = (nil, nil)
         kafka.loggedInConnections[ObjectIdentifier(self)] = self
@@ -331,11 +369,16 @@ package final class KafkaConnection: FrameHandler {
     func mute(_ throttle: Throttle) {
         guard throttle.nanoseconds > 0 else { return }
         kafka.metrics.throttled(throttle.key, byNanoseconds: throttle.nanoseconds)
-        mute(forNanoseconds: throttle.nanoseconds)
+        mute(forNanoseconds: throttle.nanoseconds, by: throttle.key)
+    }
+
+    func mute(forNanoseconds nanoseconds: Int64, by quota: QuotaKey) {
+        row?.throttle(by: quota, forNanoseconds: nanoseconds, at: shard.now)
+        mute(forNanoseconds: nanoseconds)
     }
 
     /// Stops processing requests for a time. Those already in progress are answered.
-    func mute(forNanoseconds nanoseconds: Int64) {
+    private func mute(forNanoseconds nanoseconds: Int64) {
         guard stream != nil else { return }
         let deadline = Instant(nanoseconds: shard.now.nanoseconds + min(nanoseconds, Self.muteNanosecondsMax))
         turnBudget = TurnBudget(throttledUntil: max(deadline, mutedUntil ?? deadline))
@@ -364,6 +407,7 @@ package final class KafkaConnection: FrameHandler {
         let now = shard.now
         let wait = rates(ofClient: rates?.clientID)?.waitNanoseconds(at: now) ?? 0
         guard wait > 0 else {
+            row?.endThrottle()
             turnBudget = TurnBudget(throttledUntil: now)
             return unmute()
         }

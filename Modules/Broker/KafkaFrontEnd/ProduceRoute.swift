@@ -42,6 +42,8 @@ final class ProduceRoute {
         /// Whether it replicates through the object store.
         fileprivate(set) var usesStore = false
 
+        var foundID: TopicID? { found?.id }
+
         fileprivate init(name: String, id: TopicID) { (self.name, self.id) = (name, id) }
 
         func resolve(_ index: Int32, version: Int16) -> ResolvedPartition {

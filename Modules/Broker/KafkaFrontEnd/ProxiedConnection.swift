@@ -32,9 +32,10 @@ package final class ProxiedConnection {
     private var reply: ((Result<SharedBytes, RPCError>) -> Void)?
 
     /// The caller has checked the client's login. It must end the connection, by `send` or by `cancel`.
-    package init(of client: ClientIdentity, on shard: BrokerShard) {
+    package init(of client: ClientIdentity, software: String = "", on shard: BrokerShard) {
         self.client = client
         connection = KafkaConnection(shard: shard)
+        connection.software = (software, "")
         connection.opened(on: self, by: client)
     }
 

@@ -23,6 +23,8 @@ package struct RequestContext {
     var act: AuditedAct?
     /// The entries that the client is not authorized for, if the rest of the request is served.
     var refused: RefusedEntries?
+
+    var label: ClientLabel { connection.label(clientID: clientID) }
 }
 
 /// The answer to entries that the gate has taken out of a request.

@@ -65,6 +65,7 @@ package final class SessionCall: ClientStream, @unchecked Sendable {
 
     package func begin() {
         call.observe { [self] event in receive(event) }
+        connection.software = (call.peer.software, "")
         connection.opened(on: self, by: call.client)
     }
 

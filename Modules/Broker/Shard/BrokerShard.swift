@@ -75,6 +75,7 @@ package final class BrokerShard {
     package private(set) var auditing: Auditing?
     /// Counts what clients use. Nil while the cluster has no `__usage`.
     package internal(set) var usage: ShardMeter?
+    package private(set) lazy var clients = ShardClients(shard: self)
     package private(set) lazy var replicator = Replicator(shard: self)
     package private(set) lazy var relay = ShardRelay(shard: self)
     private(set) lazy var synchronizer = Synchronizer(shard: self, secrets: secrets)

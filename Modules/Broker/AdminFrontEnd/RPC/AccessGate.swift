@@ -79,7 +79,8 @@ struct GuardedMethods {
             do throws(RPCError) {
                 try access.check(needs)
             } catch {
-                if !method.descriptor.isMutating {
+                // The audit records a refused change with its details.
+                if !method.descriptor.isMutating || !node.identity.settings.isAudited {
                     await AuditService(node: node).auditRefusal(
                         of: method.descriptor, access.client, error, lacking: needs.filter { !access.allows($0) })
                 }

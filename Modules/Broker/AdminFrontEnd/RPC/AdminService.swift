@@ -39,7 +39,7 @@ package struct AdminService: Sendable {
             MetricsService(node: node, observer: observer, process: process),
             QuorumService(node: node), FeatureService(node: node), BalanceService(node: node),
             CopyGraphService(node: node), SecurityService(node: node, cluster: links.adapter),
-            IdentityService(node: node),
+            IdentityService(node: node), ClientService(node: node),
             TopicService(node: node), TrimService(node: node), LookupService(node: node), MoveService(node: node),
             LeaderService(node: node), ConfigService(node: node), QuotaService(node: node), PolicyService(node: node),
             GroupService(node: node), LagService(node: node), OffsetResetService(node: node),

@@ -79,7 +79,8 @@ struct AuditService: RPCSubject {
         await node.ask { shard, reply in
             shard.audit(
                 AuditEvent(
-                    method.name, by: client, at: shard.wallClock, on: resources, .denied, detail: refusal.message))
+                    method.name, by: client, at: shard.wallClock, on: resources, .denied, detail: refusal.message),
+                missing: needs.first?.operation)
             reply(())
         }
     }

@@ -113,7 +113,18 @@ final class HTTPProduceService: Sendable {
         case .admitted(let admission):
             let events = EventRequest(
                 route.call, topic: route.topic, query: route.query, headers: request.headers, body: request.body)
-            return HTTPResponse(try await produce(events, admission, on: home))
+            do {
+                return HTTPResponse(try await produce(events, admission, on: home))
+            } catch {
+                guard error.status < 500 else { throw error }
+                // The refusal's own message can quote an event.
+                let cause = "the topic does not take its events (status \(error.status))"
+                shards.loops[home].execute { [shards] in
+                    shards[home].clients.noteRefusal(
+                        of: "Produce", on: route.topic, by: admission.client, request.label, because: cause)
+                }
+                throw error
+            }
         }
     }
 

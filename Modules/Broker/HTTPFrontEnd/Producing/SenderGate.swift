@@ -76,7 +76,7 @@ final class SenderGate: Sendable {
         }
         let claimed = ClientIdentity(.user(route.query["sender"] ?? ""), host: request.host, listener: "HTTP")
         throw await shards.ask(home) { (shard, reply: @escaping @Sendable (SaslRefusal) -> Void) in
-            shard.audit(AuditEvent(AuditEvent.login, by: claimed, at: now, .failed, detail: "wrong_signature"))
+            shard.audit(AuditEvent(AuditEvent.login, by: claimed, at: now, .failed, detail: "wrong_signature"), of: request.label)
             shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) {
                 reply(isCurrent ? .wrongSignature : .metadataUnavailable)
             }
@@ -90,7 +90,7 @@ final class SenderGate: Sendable {
     ) -> Verdict {
         if let obstacle = HTTPLogins.obstacle(on: shard) { return Verdict(503, obstacle) }
         // The right comes first, so that the answer does not tell whether another tenant's topic exists.
-        guard ProduceRight(shard: shard).admits(client, to: route.topic) else {
+        guard ProduceRight(shard: shard).admits(client, to: route.topic, as: request.label) else {
             let advice = shard.authorizer?.isGuest(client) == true ? " " + Authorizer.adviceToGuests : ""
             return Verdict(
                 client.proof == .none ? 401 : 403, "\(client.principal) may not write to '\(route.topic)'.\(advice)")
@@ -103,9 +103,13 @@ final class SenderGate: Sendable {
             return Verdict(401, "This topic takes signed webhooks. Add ?sender=APPLICATION to the address, or log in.")
         }
         let quota = ProduceQuota(user: client.principal.name, clientID: ProxiedConnection.clientID, on: shard)
-        if let wait = quota?.admit(byteCount: request.body.count, on: shard), wait > 0 {
+        let row = shard.clients.row(of: client, request.label)
+        row?.countRequest(at: shard.now)
+        row?.note(written: terms.topic.id)
+        if let wait = quota?.admit(byteCount: request.body.count, of: row, on: shard), wait > 0 {
             return .throttled(nanoseconds: wait)
         }
+        row?.count(writtenBytes: request.body.count)
         let keyless = terms.openPartitions[shard.entropy.index(below: terms.openPartitions.count)]
         return .admitted(
             Admission(

@@ -89,7 +89,7 @@ struct ReaderGate: Sendable {
             throw EventRefusal(
                 status: 401, "A reader has to log in if it comes through a proxy, or uses another name for the broker.")
         }
-        let connection = ProxiedConnection(of: client, on: shard)
+        let connection = ProxiedConnection(of: client, software: request.label.software, on: shard)
         defer { connection.cancel() }
         // The right comes first, so that the answer does not tell whether another tenant's topic exists.
         let access = connection.access(to: topic)
@@ -104,6 +104,9 @@ struct ReaderGate: Sendable {
         guard client.proof != .none || !view.terms.hasSignedSender else {
             throw EventRefusal(status: 401, "This topic takes signed webhooks, so its readers have to log in.")
         }
+        let row = shard.clients.row(of: client, request.label)
+        row?.countRequest(at: shard.now)
+        row?.note(read: view.topic.id)
         return ReaderAdmission(
             client: client, view: view, rights: .of(client, on: shard), isMasked: access == .masked,
             seesBareKeys: access == .full || shard.masking.showsKeys(of: view.topic.id),

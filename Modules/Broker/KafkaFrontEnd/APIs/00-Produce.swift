@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import KafkaProtocol
+internal import Metadata
 internal import NodeRuntime
 internal import Primitives
 internal import Shard
@@ -54,6 +55,7 @@ final class ProduceHandler {
         if response.responses.count > topicCount { response.responses.removeSubrange(topicCount...) }
         for place in 0..<topicCount {
             let topic = try route.readTopic(from: &reader, flexible: flexible, refusal: refusal, &gate, context)
+            if let id = topic.foundID { context.connection.row?.note(written: id) }
             if place == response.responses.count { response.responses.append(ProduceResponse.TopicProduceResponse()) }
             (response.responses[place].name, response.responses[place].topicID) = (topic.name, topic.id)
             response.responses[place].partitionResponses.removeAll(keepingCapacity: true)
@@ -83,7 +85,7 @@ final class ProduceHandler {
         // A client that exceeds its quota is muted now rather than after the response. Otherwise all requests that
         // arrive meanwhile would be accepted at once and add up to one long wait.
         let wait = context.rates?.produce?.use(Double(context.byteCount), at: shard.now) ?? 0
-        if wait > 0 { connection.mute(forNanoseconds: wait) }
+        if wait > 0 { connection.mute(forNanoseconds: wait, by: .producerByteRate) }
         if usingStore {
             connection.setAsideLatest()
             if parts[0].isUrgent { warnOfBypass(by: connection.client, on: shard) }
@@ -113,6 +115,8 @@ final class ProduceHandler {
         let wait = context.rates?.produce?.waitNanoseconds(at: shard.now) ?? 0
         let failures = answers.failuresInOrder
         for failure in failures { kafka.metrics.rejectedBatch(failure.kafkaCode) }
+        if failures.count < answers.count { context.connection.row?.count(writtenBytes: context.byteCount) }
+        if !failures.isEmpty { noteRefusal(among: answers, context, on: shard) }
         if acks == 0 {
             // With acks=0, only closing the connection can report an error. The client then refreshes its metadata.
             if !failures.isEmpty { context.connection.stream?.close() }
@@ -128,6 +132,21 @@ final class ProduceHandler {
             response.responses.count <= Self.spareMax.topicCount, answers.count <= Self.spareMax.partitionCount
         else { return }
         kafka.spareProduceHandlers.append(self)
+    }
+
+    private func noteRefusal(among answers: AppendOutcomes, _ context: RequestContext, on shard: BrokerShard) {
+        var position = 0
+        for topic in response.responses {
+            defer { position += topic.partitionResponses.count }
+            for place in topic.partitionResponses.indices {
+                guard case .failure(let failure) = answers[position + place], let cause = failure.lastingCause else {
+                    continue
+                }
+                return shard.clients.noteRefusal(
+                    of: context.api.name, on: shard.image.topic(topic.topicID)?.name ?? topic.name,
+                    by: context.connection.client, context.label, because: cause)
+            }
+        }
     }
 
     private func fillResponse(with answers: AppendOutcomes, _ context: RequestContext) {
@@ -177,6 +196,17 @@ extension ProduceResponse.TopicProduceResponse {
         let address = context.version >= 13 ? shard.resolve(topicID, answer.index) : shard.resolve(name, answer.index)
         if let leader = leaders.leader(of: address, refused: failure.kafkaCode, to: context) {
             answer.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
+        }
+    }
+}
+
+extension ProduceFailure {
+    /// Why the client has to change something, without a value of a record; nil if a retry can succeed.
+    fileprivate var lastingCause: String? {
+        switch self {
+        case .invalidRecords: "its records break the topic's schema or rules"
+        case .invalid, .tenantIsFull, .readOnly, .internalTopic, .unprotectedLetters, .noTransactionalID: message
+        default: nil
         }
     }
 }

@@ -43,9 +43,9 @@ struct MetadataHandler {
             return answerMetadata(visible.map { encode($0, request, context) }, request, context)
         }
         let wanted = named.map(\.withoutEmptyName).uniqued(on: \.reference)
-        let mayCreate =
-            (context.version < 4 || request.allowAutoTopicCreation) && shard.configs.settings[.autoCreateTopics]
-        let refused = refused(wanted, mayCreate: mayCreate, context)
+        let wouldCreate = context.version < 4 || request.allowAutoTopicCreation
+        let mayCreate = wouldCreate && shard.configs.settings[.autoCreateTopics]
+        let refused = refused(wanted, wouldCreate: wouldCreate, mayCreate: mayCreate, context)
         let missing = wanted.filter { !refused.contains($0.reference) }.compactMap(\.name)
             .filter { !$0.isEmpty && shard.image.topic(named: $0) == nil }
         guard mayCreate, !missing.isEmpty else { return answerMetadata(wanted, but: refused, request, context) }
@@ -57,10 +57,11 @@ struct MetadataHandler {
 
     /// The topics that the client may not describe, and the missing topics that it may not create.
     private func refused(
-        _ topics: [MetadataRequest.MetadataRequestTopic], mayCreate: Bool, _ context: RequestContext
+        _ topics: [MetadataRequest.MetadataRequestTopic], wouldCreate: Bool, mayCreate: Bool, _ context: RequestContext
     ) -> Set<TopicReference> {
         guard let gate = context.gate(on: shard) else { return [] }
-        defer { gate.tell() }
+        // All producers would create a missing topic. So would some consumers, which also look for their group.
+        defer { gate.tell(purpose: wouldCreate && !context.connection.hasSoughtGroup ? .write : .read) }
         let refused = topics.filter { topic in
             if gate.refusal(.describe, topic: topic.name, topic.topicID) != nil { return true }
             guard mayCreate, let name = topic.name, shard.image.topic(named: name) == nil else { return false }

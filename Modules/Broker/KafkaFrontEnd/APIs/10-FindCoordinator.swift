@@ -39,6 +39,7 @@ private enum CoordinatorKind: Int8 {
 extension FindCoordinatorRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         guard let kind = CoordinatorKind(rawValue: keyType) else { return .granted }
+        if kind == .group { gate.noteSearchForGroup() }
         if version <= 3 { return gate.refusal(.describe, kind.resource, key).map { .refused($0) } ?? .granted }
         return keep(\.coordinatorKeys, version) { gate.refusal(.describe, kind.resource, $0) }
     }

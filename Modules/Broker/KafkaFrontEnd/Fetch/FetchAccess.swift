@@ -46,6 +46,7 @@ struct FetchAccess {
             }
         }
         gate?.tell()
+        for case let id? in resolved.lazy.map(\.address.id) { context.connection.row?.note(read: id.topic) }
         guard let destination = kafka.fence.destination(of: context) else { return resolved }
         let topics = resolved.compactMap(\.address.id?.topic)
         let barred = destination.barred(topics, of: context, on: shard)

@@ -73,6 +73,7 @@ struct FetchAnswer {
         if route.crossing == .unknown, byteCount > 0, context.connection.listener != nil, !route.isByLink {
             context.connection.kafka.racklessReaders.note(context.connection.client, at: context.arrival)
         }
+        context.connection.row?.count(readBytes: byteCount)
         var response = FetchResponse()
         response.nodeEndpoints = leaders.endpoints(reachedBy: context.connection).map { FetchResponse.NodeEndpoint($0) }
         (response.sessionID, response.responses) = (session.id, topics)
@@ -95,7 +96,9 @@ struct FetchAnswer {
 
     /// Leaves out the withheld records, so that the completeness audit does not take them for read.
     private func meter(_ read: PartitionRead, of partition: SessionPartition, sentTo connection: KafkaConnection) {
-        guard let usage = connection.shard.usage, let id = partition.wanted.address.id else { return }
+        guard let id = partition.wanted.address.id else { return }
+        connection.row?.note(read: id.topic)
+        guard let usage = connection.shard.usage else { return }
         let (start, crossing) = (partition.wanted.target.fetchOffset, route.crossing)
         // Only the source can tell whether a link's bytes leave their rack.
         guard !route.isByLink else {

@@ -262,6 +262,8 @@ final class SharePoll {
     }
 
     private func meter(_ delivery: ShareWatch.Delivery, of id: PartitionID) {
+        context.connection.row?.note(read: id.topic)
+        context.connection.row?.count(readBytes: delivery.bytes.count)
         for (place, records) in delivery.records.enumerated() {
             shard.usage?.sent(
                 records.offsets, byteCount: place == 0 ? delivery.bytes.count : 0, of: id, to: terms.client,

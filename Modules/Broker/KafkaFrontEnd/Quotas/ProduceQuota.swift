@@ -16,11 +16,12 @@ package struct ProduceQuota: Sendable {
     }
 
     /// Charges a request and returns 0, or returns the nanoseconds that the producer still owes for earlier requests.
-    package func admit(byteCount: Int, on shard: BrokerShard) -> Int64 {
+    package func admit(byteCount: Int, of row: ClientRow?, on shard: BrokerShard) -> Int64 {
         let now = shard.now
         let throttle = Throttle(rates, rates.produce?.waitNanoseconds(at: now) ?? 0, for: .producerByteRate, at: now)
         if throttle.nanoseconds > 0 {
             KafkaService.of(shard).metrics.throttled(throttle.key, byNanoseconds: throttle.nanoseconds)
+            row?.throttle(by: throttle.key, forNanoseconds: throttle.nanoseconds, at: now)
         } else {
             charge(byteCount: byteCount, at: now)
         }

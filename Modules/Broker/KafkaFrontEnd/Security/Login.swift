@@ -31,6 +31,8 @@ final class Login {
     var isBare = false
     /// When the client must have reauthenticated (KIP-368), or nil if the session does not expire.
     private(set) var expiresAt: Instant?
+    /// That of the latest request, until the client has logged in.
+    var clientID: String?
 
     init(isNeeded: Bool) { isProved = !isNeeded }
 
@@ -115,7 +117,8 @@ package struct LoginHandler {
     ) {
         guard connection.isOpen else { return }
         guard !checked.isBusy else { return connection.reject(.tooManyLogins) }
-        switch judge(checked, by: mechanism, of: connection.client) {
+        let label = connection.label(clientID: connection.login.clientID)
+        switch judge(checked, by: mechanism, of: connection.client, label) {
         case .challenge(let message): answer(message)
         case .loggedIn(let client, let message, let milliseconds):
             connection.loggedIn(as: client, forMilliseconds: milliseconds)
@@ -136,14 +139,15 @@ package struct LoginHandler {
     ///
     /// - Parameter client: The connection's client as it was before this login.
     package func judge(
-        _ checked: LoginWorker.Answer, by mechanism: SaslMechanism, of client: ClientIdentity
+        _ checked: LoginWorker.Answer, by mechanism: SaslMechanism, of client: ClientIdentity, _ label: ClientLabel
     ) -> LoginOutcome {
         var client = client
         func refuse(_ user: String?, _ reason: SaslRefusal) -> LoginOutcome {
             let reason = reason.given(currentMetadata: shard.knowsAllLogins)
             if let user { client.principal = .user(user) }
             kafka.metrics.loggedIn(by: mechanism, reason)
-            shard.audit(AuditEvent(AuditEvent.login, by: client, at: shard.wallClock, .failed, detail: reason.rawValue))
+            shard.audit(
+                AuditEvent(AuditEvent.login, by: client, at: shard.wallClock, .failed, detail: reason.rawValue), of: label)
             return .refused(reason)
         }
         switch checked.step {

@@ -35,7 +35,7 @@ package final class RecentLogins: Sendable {
 
     /// Answers on `shard` with the authenticated client, or with nil for a wrong proof. A check is counted and audited.
     package func authenticate(
-        _ login: HTTPLogin, of client: ClientIdentity, on shard: BrokerShard,
+        _ login: HTTPLogin, of client: ClientIdentity, _ label: ClientLabel = ClientLabel(), on shard: BrokerShard,
         then answer: @escaping @Sendable (Result<ClientIdentity?, LoginFault>) -> Void
     ) {
         let (message, mechanism) = (login.saslMessage, login.mechanism)
@@ -51,7 +51,7 @@ package final class RecentLogins: Sendable {
         let worker = KafkaService.of(shard).shared.logins
         let isTaken = worker?.receive(message, by: SaslServer(mechanism, nonce: ""), for: shard) { shard, checked in
             guard !checked.isBusy else { return answer(.failure(.busy)) }
-            switch LoginHandler(shard: shard).judge(checked, by: mechanism, of: client) {
+            switch LoginHandler(shard: shard).judge(checked, by: mechanism, of: client, label) {
             case .loggedIn(var proved, _, let milliseconds):
                 let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, Self.millisecondsMax))
                 shard.selectGroups(of: &proved)

@@ -58,6 +58,8 @@ package final class RequestGate {
     private let request: RequestContext
     /// The refused resources, up to the number that an audit event holds.
     private var refused: [String] = []
+    /// The first of them that the client has named or knows, for the list of clients.
+    private var shown: (resource: String, operation: AccessOperation)?
     /// Whether refusals are only audited and not enforced.
     private var isAuditOnly: Bool { shard.authorizer?.policy.isRehearsal ?? false }
 
@@ -72,6 +74,7 @@ package final class RequestGate {
         if allows(operation, kind, name) { return nil }
         if let other, allows(other, .cluster, ResourcePattern.clusterName) { return nil }
         if refused.count < AuditEvent.resourceCountMax { refused.append("\(kind.word):\(name)") }
+        shown = shown ?? ("\(kind.word):\(name)", operation)
         return isAuditOnly ? nil : kind.refusalCode
     }
 
@@ -89,10 +92,12 @@ package final class RequestGate {
         guard id != .zero else { return nil }
         // An unknown id must not pass: the controller may know the topic already, and would act unchecked.
         guard let topic = shard.image.topic(id) else { return .unknownTopicID }
+        let earlier = shown
         guard let code = refusal(operation, .topic, topic.name, orCluster: other) else { return nil }
         // A client that has just lost its access knows of the topic, and should learn why it fails.
         let isKnown =
             allows(.describe, .topic, topic.name) || request.connection.decisions.hasAllowed(topic: topic.name)
+        if !isKnown { shown = earlier }
         return isKnown ? code : .unknownTopicID
     }
 
@@ -142,14 +147,21 @@ package final class RequestGate {
         }
     }
 
-    /// Tells the audit what was refused, if anything was.
-    func tell() {
+    func noteSearchForGroup() { request.connection.hasSoughtGroup = true }
+
+    /// Tells the audit and the list of clients what was refused, if anything was.
+    ///
+    /// - Parameter purpose: Why the client seems to describe a topic.
+    func tell(purpose: AccessOperation = .describe) {
         guard !refused.isEmpty else { return }
-        shard.audit(
-            AuditEvent(
-                request.api.name, by: request.connection.client, at: shard.wallClock, on: refused,
-                isAuditOnly ? .waived : .denied))
+        var event = AuditEvent(
+            request.api.name, by: request.connection.client, at: shard.wallClock, on: refused,
+            isAuditOnly ? .waived : .denied)
+        shard.auditUnlisted(event)
         refused = []
+        guard let (resource, operation) = shown.take() else { return }
+        event.resources = [resource]
+        shard.clients.note(event, request.label, missing: operation == .describe ? purpose : operation)
     }
 }
 

@@ -89,7 +89,7 @@ extension ResidencyFence.Destination {
             shard.audit(
                 AuditEvent(
                     request.api.name, by: request.connection.client, at: shard.wallClock, on: ["topic:\(topic.name)"],
-                    .denied, detail: objection))
+                    .denied, detail: objection), of: request.label)
         }
         return barred
     }

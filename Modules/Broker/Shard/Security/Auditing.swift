@@ -53,8 +53,16 @@ extension BrokerSettings {
 }
 
 extension BrokerShard {
-    /// Audits a login or a refusal without waiting for the record to be stored.
-    package func audit(_ event: AuditEvent) {
+    /// Audits a login or a refusal without waiting for the record to be stored. The list of clients shows a refusal.
+    ///
+    /// - Parameter missing: The operation that no ACL allows on the event's first resource.
+    package func audit(_ event: AuditEvent, of label: ClientLabel = ClientLabel(), missing: AccessOperation? = nil) {
+        clients.note(event, label, missing: missing)
+        auditUnlisted(event)
+    }
+
+    /// Audits a refusal that the client's team must not see, because it names what is hidden from the client.
+    package func auditUnlisted(_ event: AuditEvent) {
         if let auditing { return auditing.tell(event) }
         guard event.outcome != .done else { return }
         logger.notice(event.line, limitedBy: "refused \(event.client.host)")

@@ -32,6 +32,7 @@ struct ListTests {
         "the value of one setting": ["Doctor.acknowledgements", "NodeList.acknowledgements"],
         "the doctor abridges the findings of a check": ["Doctor.findings"],
         "each metric has a limit of series": ["Metrics"],
+        "`ClientListResponse.init(merging:)` cuts the list, and says so": ["ClientList"],
         "BalanceService.plannedMoveCountMax": ["Balance.moves"],
         "AlterPolicies.countMax": ["PolicyList"],
         "PortalBoard.countMax": ["NodeList.failingJobs"],
