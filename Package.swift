@@ -502,7 +502,7 @@ let portal: [Target] = [
             "Primitives", "Tenancy", "Settings", "ServiceSettings", "Transport", "HTTPRouting", "HTTPCalls", "RowStore",
             "PortalService", "PortalWeb", "ConnectPortal", "CommunityPortal", "ObjectStorage", "Telemetry",
             "NodeRuntime", "Logging", "ReviewsPortal", "SSOPortal", "DirectoryPortal", "EncryptionPortal",
-            "PostgresPortal", "SubscriptionsPortal",
+            "PostgresPortal", "SubscriptionsPortal", "AlertsPortal",
         ]),
 
     tests("Markdown", ["Markdown"]),
@@ -558,6 +558,17 @@ let subscriptions: [Target] = [
         ["ArgumentParser", "CommandLineTool", "PortalAPI", "SubscriptionsModel", "Tenancy", "Text"]),
 
     tests("SubscriptionsModel", ["Primitives", "SubscriptionsModel", "Tenancy", "TestRows"]),
+]
+
+let alerts: [Target] = [
+    module("AlertsModel", .off, ["PortalAPI", "Primitives", "Tenancy", "Text"]),
+    module(
+        "AlertsPortal", .off,
+        ["AlertsModel", "PortalAPI", "PortalService", "PortalWeb", "Primitives", "Tenancy", "Text"]),
+    module(
+        "AlertsCommands", .off, ["AlertsModel", "ArgumentParser", "CommandLineTool", "PortalAPI", "Tenancy", "Text"]),
+
+    tests("AlertsModel", ["AlertsModel", "Primitives", "Tenancy", "TestRows"]),
 ]
 
 let community: [Target] = [
@@ -657,7 +668,7 @@ let postgres: [Target] = [
 /// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.
 let features: KeyValuePairs<String, [Target]> = [
     "Connect": connect, "Community": community, "Reviews": reviews, "SSO": sso, "Directory": directory,
-    "Encryption": encryption, "Postgres": postgres, "Subscriptions": subscriptions,
+    "Encryption": encryption, "Postgres": postgres, "Subscriptions": subscriptions, "Alerts": alerts,
 ]
 
 let clients: [Target] = [
@@ -736,7 +747,7 @@ let tool: [Target] = [
             "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "Transport", "KafkaClient",
             "PortalAPI", "BuildStamp", "CommandLineTool", "ConnectCommands",
             "CommunityCommands", "ReviewsCommands", "EncryptionCommands", "SubscriptionsCommands",
-            "ArgumentParser",
+            "AlertsCommands", "ArgumentParser",
         ]),
 
     tests(

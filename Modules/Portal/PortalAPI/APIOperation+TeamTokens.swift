@@ -14,7 +14,7 @@ extension APIOperation {
         TenantEndpoints.members.operation, TenantEndpoints.costCentres.operation, TenantEndpoints.accessRules.operation,
         TenantEndpoints.repairAccessRules.operation, PlatformEndpoints.health.operation,
         PlatformEndpoints.policies.operation, ResidencyEndpoints.personalDataRule.operation,
-        NoticeEndpoints.notices.operation,
+        NoticeEndpoints.notices.operation, WebhookEndpoints.webhooks.operation,
         // Applications and keys.
         ApplicationEndpoints.findApplications.operation, ApplicationEndpoints.applications.operation,
         ApplicationEndpoints.application.operation, ApplicationEndpoints.activity.operation,

@@ -65,6 +65,9 @@ public struct Notice: Row {
     public var request: String?
     /// Begins the `webhook-id`. A condition that is raised with another occurrence is delivered again.
     public var occurrence: String?
+    /// The name of the one webhook that delivers it, in place of mail and of the tenant's other webhooks. While the
+    /// tenant has no such webhook, those deliver it.
+    public var webhook: String?
     public internal(set) var isCondition = false
     public internal(set) var raisedAt = Timestamp(0)
     public internal(set) var expiresAt = Timestamp(0)

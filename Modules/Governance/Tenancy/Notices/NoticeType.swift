@@ -24,63 +24,72 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
     /// What a test button sends.
     public static let test = Self(rawValue: "test")
 
+    private static let headlines: [NoticeType: String] = [
+        .requestOpened: "Request to decide",
+        .requestSettled: "Request settled",
+        .budgetWarning: "Budget nearly spent",
+        .budgetExceeded: "Budget exceeded",
+        .objectiveMissed: "SLO missed",
+        .retirementChanged: "Retirement",
+        .ownerChanged: "New owner",
+        .protectionChanged: "Protection changed",
+        .groupStalled: "Consumer group stalled",
+        .schemaBreaking: "Breaking schema",
+        .clusterUnhealthy: "Cluster not healthy",
+        .jobFailing: "Background job keeps failing",
+        .joinRequested: "Request to join",
+        .productWeakened: "Product has lost a factor",
+        .productChanged: "Product changed",
+        .productDeprecated: "Product deprecated",
+        .importUnfinished: "Import unfinished",
+        .importEnded: "Import ended",
+        .termsProposed: "Change to announce",
+        .termsAnnounced: "Terms will change",
+        .termsChanged: "Terms changed",
+        .termsBreached: "Terms breached",
+        .accessExpiring: "Access ends soon",
+        .identityRepaired: "Identity binding repaired",
+        .identitySuspended: "Identity suspended",
+        .tokenChanged: "Team token",
+        .emergencyAccess: "Emergency access",
+        .groupsUnknown: "Groups unknown",
+        .passwordsAllowed: "Passwords allowed again",
+        .tokenExpiring: "Token expires soon",
+        .tableTroubled: "Table stopped or behind",
+        .tableFailing: "Table failing",
+        .tableRecovered: "Table recovered",
+        .tableOnlyCopy: "Table has records that its topic lost",
+        .tableGap: "Table lacks records",
+        .tableLoss: "Table would lose values",
+        .tableMasked: "Table has learned a mask",
+        .tableFollowsFork: "Table continues from an earlier recovery",
+        .tableSplit: "Table has a split column",
+        .derivedStopped: "Derived topic stopped",
+        .derivedFailing: "Derived topic failing",
+        .copyStopped: "Copy stopped",
+        .erasureOrdered: "People are being erased",
+        .erasureCertified: "Erasure certified",
+        .erasureIncomplete: "Erasure incomplete",
+        .sinkRefused: "Sink outside a residency",
+        .sinkErasureDue: "Erase people in a sink",
+        .sinkForgotten: "Sink emptied",
+        .privacyDue: "Privacy request due",
+        .privacyOverdue: "Privacy request overdue",
+        .privacyFinished: "Privacy request finished",
+        .test: "Test",
+    ]
+
+    /// The types that this portal can raise, sorted.
+    public static func all(among features: [any FeatureRules]) -> [NoticeType] {
+        (Array(headlines.keys) + features.flatMap(\.noticeHeadlines.keys)).sorted { $0.rawValue < $1.rawValue }
+    }
+
+    /// The first word, such as `budget`.
+    public var category: String { String(rawValue.prefix { $0 != "." }) }
+
     /// A few words for a heading.
     public func headline(among features: [any FeatureRules]) -> String {
-        switch self {
-        case .requestOpened: "Request to decide"
-        case .requestSettled: "Request settled"
-        case .budgetWarning: "Budget nearly spent"
-        case .budgetExceeded: "Budget exceeded"
-        case .objectiveMissed: "SLO missed"
-        case .retirementChanged: "Retirement"
-        case .ownerChanged: "New owner"
-        case .protectionChanged: "Protection changed"
-        case .groupStalled: "Consumer group stalled"
-        case .schemaBreaking: "Breaking schema"
-        case .clusterUnhealthy: "Cluster not healthy"
-        case .jobFailing: "Background job keeps failing"
-        case .joinRequested: "Request to join"
-        case .productWeakened: "Product has lost a factor"
-        case .productChanged: "Product changed"
-        case .productDeprecated: "Product deprecated"
-        case .importUnfinished: "Import unfinished"
-        case .importEnded: "Import ended"
-        case .termsProposed: "Change to announce"
-        case .termsAnnounced: "Terms will change"
-        case .termsChanged: "Terms changed"
-        case .termsBreached: "Terms breached"
-        case .accessExpiring: "Access ends soon"
-        case .identityRepaired: "Identity binding repaired"
-        case .identitySuspended: "Identity suspended"
-        case .tokenChanged: "Team token"
-        case .emergencyAccess: "Emergency access"
-        case .groupsUnknown: "Groups unknown"
-        case .passwordsAllowed: "Passwords allowed again"
-        case .tokenExpiring: "Token expires soon"
-        case .tableTroubled: "Table stopped or behind"
-        case .tableFailing: "Table failing"
-        case .tableRecovered: "Table recovered"
-        case .tableOnlyCopy: "Table has records that its topic lost"
-        case .tableGap: "Table lacks records"
-        case .tableLoss: "Table would lose values"
-        case .tableMasked: "Table has learned a mask"
-        case .tableFollowsFork: "Table continues from an earlier recovery"
-        case .tableSplit: "Table has a split column"
-        case .derivedStopped: "Derived topic stopped"
-        case .derivedFailing: "Derived topic failing"
-        case .copyStopped: "Copy stopped"
-        case .erasureOrdered: "People are being erased"
-        case .erasureCertified: "Erasure certified"
-        case .erasureIncomplete: "Erasure incomplete"
-        case .sinkRefused: "Sink outside a residency"
-        case .sinkErasureDue: "Erase people in a sink"
-        case .sinkForgotten: "Sink emptied"
-        case .privacyDue: "Privacy request due"
-        case .privacyOverdue: "Privacy request overdue"
-        case .privacyFinished: "Privacy request finished"
-        case .test: "Test"
-        default: features.lazy.compactMap { $0.noticeHeadlines[self] }.first ?? "Notice"
-        }
+        Self.headlines[self] ?? features.lazy.compactMap { $0.noticeHeadlines[self] }.first ?? "Notice"
     }
 
     public func title(about name: String?, among features: [any FeatureRules]) -> String {

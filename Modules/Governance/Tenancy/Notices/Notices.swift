@@ -47,7 +47,8 @@ extension Notices<Draft> {
             }
             delete(earlier)
         }
-        (notice.isCondition, notice.state, notice.raisedAt) = (isCondition, delivering ? .new : .distributed, now)
+        let isMailed = try delivering && draft.deliveries.destination(of: notice) == nil
+        (notice.isCondition, notice.state, notice.raisedAt) = (isCondition, isMailed ? .new : .distributed, now)
         notice.expiresAt = now.advanced(
             byMilliseconds: isCondition ? Self.conditionMilliseconds : Self.newsMilliseconds)
         put(notice)

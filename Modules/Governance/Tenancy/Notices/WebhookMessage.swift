@@ -41,10 +41,21 @@ public struct WebhookMessage: Delivery {
     }
 }
 
+extension Deliveries {
+    /// The webhook that a notice names, if its tenant has it.
+    func destination(of notice: Notice) throws -> Webhook? {
+        guard let name = notice.webhook, let tenant = notice.audience.tenant else { return nil }
+        return try webhook(named: name, of: tenant)
+    }
+}
+
 extension Deliveries<Draft> {
     mutating func queueWebhookMessages(for notice: Notice) throws {
         guard let tenant = notice.audience.tenant else { return }
-        for webhook in try all(Webhook.self, where: "tenant", is: tenant) {
+        let webhooks =
+            try destination(of: notice).map { [$0] }
+            ?? all(Webhook.self, where: "tenant", is: tenant).filter { $0.takes(notice.type) }
+        for webhook in webhooks {
             if let trouble = try enqueue(WebhookMessage(notice, to: webhook, at: now), by: "webhook") {
                 try noteAttempt(atWebhook: webhook.id, Webhook.Failure(trouble))
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPCalls
+package import PortalAPI
 internal import Primitives
 package import Tenancy
 internal import Transport
@@ -9,26 +10,41 @@ internal import Transport
 package struct WebhookService: SubjectService {
     package let context: ServiceContext
 
-    package func list(of tenant: String, for account: Account) async throws -> [Webhook] {
+    /// - Returns: Also whether the account may see their URLs, which a team's token never does.
+    package func list(of tenant: String, for account: Account, as role: TenantRole) async throws
+        -> (webhooks: [Webhook], showsURLs: Bool)
+    {
         try await store.read {
-            try $0.tenant(tenant, for: account, as: .admin)
-            return try $0.all(Webhook.self, where: "tenant", is: tenant)
+            try $0.tenant(tenant, for: account, as: role)
+            let isAdmin = try $0.role(of: account, in: tenant) == .admin && !account.isTeamToken
+            return (try $0.all(Webhook.self, where: "tenant", is: tenant), isAdmin)
         }
     }
 
-    /// - Parameter format: Nil lets the address decide.
     /// - Returns: the webhook; its `secret` is shown this once.
-    package func add(
-        _ url: String, format: Webhook.Format? = nil, of tenant: String, by account: Account
-    ) async throws -> Webhook {
-        let location = try Messenger.location(of: url)
+    package func add(_ new: NewWebhook, of tenant: String, by account: Account) async throws -> Webhook {
+        let location = try Messenger.location(of: new.url)
         let (id, secret) = (Secret.random(count: 12), Messenger.makeWebhookSecret())
-        let format = format ?? Webhook.Format(host: location.server.host)
+        let format = new.format ?? Webhook.Format(host: location.server.host)
         let trouble = messenger.obstacle(to: location)
         return try await store.change { draft in
             var webhook = try draft.deliveries.addWebhook(
-                id: id, url: url, secret: secret, format: format, of: tenant, by: account)
+                id: id, name: new.name, url: new.url, secret: secret, format: format, notices: new.notices, of: tenant,
+                by: account)
             webhook.trouble = trouble
+            draft.put(webhook)
+            return webhook
+        }
+    }
+
+    package func edit(_ id: String, _ edit: WebhookEdit, by account: Account) async throws -> Webhook {
+        let location = try edit.url.map(Messenger.location)
+        let known = location.map { Webhook.Format(host: $0.server.host) }.flatMap { $0 == .standard ? nil : $0 }
+        let trouble = location.flatMap(messenger.obstacle)
+        return try await store.change { draft in
+            var webhook = try draft.deliveries.editWebhook(
+                id, url: edit.url, format: edit.format ?? known, notices: edit.notices, by: account)
+            webhook.trouble = trouble ?? webhook.trouble
             draft.put(webhook)
             return webhook
         }

@@ -64,7 +64,7 @@ struct NoticePages: SubjectPages {
     private func webhookLinks(_ visit: Visit) async throws -> Panel? {
         var rows: [[TableView.Cell]] = []
         for member in try await service.home.overview(for: visit.account).memberships where member.role == .admin {
-            let webhooks = try await service.webhooks.list(of: member.tenant, for: visit.account)
+            let webhooks = try await service.webhooks.list(of: member.tenant, for: visit.account, as: .admin).webhooks
             let failingCount = webhooks.count { $0.trouble != nil }
             rows.append([
                 .init(member.tenant, href: WebhookPath.list(of: member.tenant)),

@@ -10,17 +10,19 @@ struct WebhookAPI: SubjectAPI {
 
     @RouteList var routes: [Route] {
         Route(WebhookEndpoints.webhooks) { call in
-            let webhooks = try await service.webhooks.list(of: call.path("tenant"), for: call.account)
-            return OK(List(try call.page(of: webhooks)) { WebhookView($0) })
+            let found = try await service.webhooks.list(of: call.path("tenant"), for: call.account, as: .viewer)
+            return OK(List(try call.page(of: found.webhooks)) { WebhookView($0, showsURL: found.showsURLs) })
         }
         .offered(on: WebhookPath.list(of: ":team"), by: "webhook list")
         Route(WebhookEndpoints.addWebhook) { call, new in
-            let webhook = try await service.webhooks.add(
-                new.url, format: new.format, of: call.path("tenant"), by: call.account)
-            return Created(
-                CreatedWebhook(id: webhook.id, url: webhook.url, secret: webhook.secret, trouble: webhook.trouble))
+            Created(CreatedWebhook(try await service.webhooks.add(new, of: call.path("tenant"), by: call.account)))
         }
         .offered(on: WebhookPath.list(of: ":team"), by: "webhook add")
+        Route(WebhookEndpoints.editWebhook) { call, edit in
+            let webhook = try await service.webhooks.edit(call.path("webhook"), edit, by: call.account)
+            return OK(WebhookView(webhook, showsURL: true))
+        }
+        .offered(on: WebhookPath.edit(of: ":team", ":webhook"), by: "webhook edit")
         Route(WebhookEndpoints.testWebhook) { call in
             OK(
                 DeliveryResult(

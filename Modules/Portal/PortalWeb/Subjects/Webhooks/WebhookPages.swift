@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
@@ -28,7 +29,7 @@ struct WebhookPages: SubjectPages {
             throw TenancyRefusal.invalid(field: "format", "is not one of the formats", validValue: "")
         }
         let webhook = try await service.webhooks.add(
-            visit.values["url"], format: format, of: try visit.part("team"), by: visit.account)
+            NewWebhook(url: visit.values["url"], format: format), of: try visit.part("team"), by: visit.account)
         // Slack and Teams check no signature.
         guard webhook.format == .standard else { return .seeOther(WebhookPath.list(of: webhook.tenant), .saved) }
         return try await showWebhooks(visit, fresh: webhook)
@@ -37,7 +38,7 @@ struct WebhookPages: SubjectPages {
     /// - Parameter fresh: The webhook that was just added, whose secret the page shows.
     private func showWebhooks(_ visit: Visit, fresh: Webhook? = nil) async throws -> PageAnswer {
         let (name, csrf) = (try visit.part("team"), visit.session.csrfToken)
-        let webhooks = try await service.webhooks.list(of: name, for: visit.account).sorted {
+        let webhooks = try await service.webhooks.list(of: name, for: visit.account, as: .admin).webhooks.sorted {
             $0.createdAt < $1.createdAt
         }
         var parts: [(any PageContent)?] = webhooks.map { panel(of: $0, showsSecret: $0.id == fresh?.id, csrf: csrf) }

@@ -12,6 +12,7 @@ enum WebhooksSubject {
 
 enum WebhookPath {
     static func list(of team: String) -> PagePath { PagePath("teams", team, "webhooks") }
+    static func edit(of team: String, _ webhook: String) -> PagePath { PagePath("teams", team, "webhooks", webhook) }
     static func remove(of team: String, _ webhook: String) -> PagePath {
         PagePath("teams", team, "webhooks", webhook, "remove")
     }

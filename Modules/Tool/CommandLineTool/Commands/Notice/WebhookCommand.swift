@@ -113,7 +113,7 @@ struct WebhookRemove: ParsableCommand, PortalCommand {
 
 extension WebhookView: TableRow {
     static var columns: [Column] { [.text("ID"), .text("FORMAT"), .text("URL"), .text("LAST DELIVERY")] }
-    var cells: [Cell] { [Cell(id), Cell(format.rawValue), Cell(url), Cell(last)] }
+    var cells: [Cell] { [Cell(id), Cell(format.rawValue), Cell(url ?? "-"), Cell(last)] }
 }
 
 extension CreatedWebhook: Tabular {
