@@ -414,6 +414,7 @@ def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookS
     ahead, untied = (Subscription(shop, topic, Receiver(hooks), "latest") for topic in late.values())
     ahead.catches_up()
     untied.catches_up()
+    untied.post("pause")
     for topic in (orders, "_portal"):
         links.until_mirrored(old, new, topic)
 
@@ -426,15 +427,16 @@ def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookS
     for link, topic in late.items():
         new.myelin("link", "failover", link, "--yes")
         links.produce(new, topic, [str(number) for number in range(10, 20)])
-    new.myelin("link", "delete", "gone", "--yes")
     new.myelin("link", "failover", "dr", "--yes")
     standby.serve([shop], [])
     links.produce(new, orders, ["4"])
     stuck.awaits([0, 1, 2, 3, 4])
     ahead.awaits(list(range(10, 20)))
+    new.myelin("link", "delete", "gone", "--yes")
+    untied.post("resume")
     loss = until(lambda: untied.show().get("loss"), "the stop", untied.show)
     assert "Offsets 0 to 5 of partition 0 may have records" in loss["problem"] and not untied.receiver.posts
     untied.post("accept-loss", loss=loss["name"])
-    untied.awaits(list(range(15, 20)))
+    untied.awaits([int(value) for value in links.values(new, returns)[6:]])
     sent = [record for post in stuck.receiver.posts for record in post.body["records"]]
     assert len({record["id"] for record in sent}) == 5
