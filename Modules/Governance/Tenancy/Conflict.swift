@@ -10,6 +10,8 @@ public enum Conflict: String, Hashable, Sendable {
     case nameTaken = "name-taken"
     /// Something else depends on the resource, and has to be removed first.
     case inUse = "in-use"
+    /// The consumers of a group have to stop first.
+    case hasMembers = "has-members"
     case limitReached = "limit-reached"
     /// The request would delete data, and has to confirm that.
     case needsConfirmation = "needs-confirmation"

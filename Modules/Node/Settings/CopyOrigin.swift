@@ -10,6 +10,8 @@ public struct CopyOrigin: Hashable, Sendable, CustomStringConvertible {
         case deadLetters = "dead-letters"
         /// Some records name the origin in an `OriginHeader`. The others may have nothing to do with it.
         case headers
+        /// A person has copied some of the origin's records there, byte for byte.
+        case copied
         case unmirrored, archive, derived
 
         /// Whether the copy's records keep the header that names their topic.

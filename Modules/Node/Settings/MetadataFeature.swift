@@ -42,7 +42,7 @@ public struct MetadataFeature: Sendable {
     public static let replicaWithdrawal = Self(level: 15)
     /// A broker that supports this level keeps a witness, whatever the cluster's level is.
     public static let witness = Self(level: 15)
-    /// The headers of produced dead letters make their topic a copy.
+    /// The headers of produced dead letters make their topic a copy, and so do the records that a person copies.
     public static let headerOrigins = Self(level: 15)
     /// Derived topics name people by stamps, which erasures open with the cluster's secret.
     public static let subjectStamps = Self(level: 15)

@@ -62,7 +62,9 @@ extension TopicSetting {
             + "Links and restores set it, copies inherit it, and removing it needs Alter on the cluster.")
     public static let copyOrigins = TopicKey<[String]>(
         "myelin.copy.of", .list, default: "", .copyOrigins, link: .binding,
-        needs: [SettingGate(.headerOrigins) { CopyOrigin.list($0).contains { $0.kind == .headers } }],
+        needs: [
+            SettingGate(.headerOrigins) { CopyOrigin.list($0).contains { [.headers, .copied].contains($0.kind) } }
+        ],
         meaning: "Topics whose records this one holds, as KIND:TOPIC. It inherits their protection, and their "
             + "erasures reach it. Removing one needs Alter on the cluster.")
 }

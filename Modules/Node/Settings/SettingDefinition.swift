@@ -214,7 +214,7 @@ extension AllowedValues: CustomStringConvertible {
         case .residency: "names of regions, or their beginnings followed by '*', such as eu-*"
         case .erasureSubject: "key, header:NAME or field:PATH"
         case .copyOrigins:
-            "KIND:TOPIC, separated by commas, where KIND is dead-letters, headers, unmirrored, archive or derived"
+            "KIND:TOPIC, separated by commas, where KIND is dead-letters, headers, copied, unmirrored, archive or derived"
         case .acknowledgements: "at most \(AcknowledgedFinding.countMax) entries of 'myelin doctor acknowledge'"
         case .httpOrigins: "origins without a path, such as https://shop.example, DNS names, or *"
         case .someOf(let values): "any of \(values.joined(separator: ", "))"

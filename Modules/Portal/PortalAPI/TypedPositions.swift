@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
-internal import Primitives
+package import Primitives
 
 /// The one parser of sets of partitions, for the tool and the portal: `0`, `0,3`, `2-5` or a mixture.
 package enum TypedPartitions {
@@ -25,9 +25,12 @@ extension Admin.OffsetTarget {
     private static let offsetPrefix = "offset:"
 
     /// Reads the targets that are not times: `earliest`, `latest`, `current`, `1200`, `offset:1200`, `+1` and `-10`.
+    ///
+    /// A plain number of 13 digits is not among them, because it counts milliseconds since 1970.
     package init?(position text: String) {
         self.init()
         let word = text.lowercased()
+        guard word.count != 13 || !word.allSatisfy(\.isNumber) else { return nil }
         switch word {
         case "earliest", "beginning": kind = .earliest
         case "latest", "end": kind = .latest
@@ -41,6 +44,18 @@ extension Admin.OffsetTarget {
                 (kind, offset) = (.offset, Offset(number))
             }
         }
+    }
+
+    /// Why a typed target is refused, as the rest of a sentence; nil if it is clear.
+    ///
+    /// An offset beyond the log moves a group to the end, so `20271231` or epoch seconds would skip the backlog.
+    /// - Parameter reached: The offsets to which the reset would move the group.
+    package func doubt(typedAs text: String, reaching reached: [Int64], at now: Timestamp) -> String? {
+        let word = text.filter { !$0.isWhitespace }
+        guard kind == .offset, word.first?.isNumber == true, reached.allSatisfy({ $0 < offset.rawValue }),
+            let meant = try? TypedTime(word, at: now).start
+        else { return nil }
+        return "is beyond the last offset, and could mean '\(Moment(meant).text)' or 'latest'"
     }
 
     /// The target as the portal's API takes it.

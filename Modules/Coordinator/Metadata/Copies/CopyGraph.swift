@@ -58,7 +58,7 @@ public struct CopyGraph: Sendable {
         switch entry.kind {
         case .deadLetters: image.configValue(CopyIndex.deadLetterSetting, of: .topic(entry.topic)) == copy
         case .unmirrored: Mirror.unmirroredName(of: entry.topic) == copy
-        case .headers, .archive, .derived: false
+        case .headers, .copied, .archive, .derived: false
         }
     }
 

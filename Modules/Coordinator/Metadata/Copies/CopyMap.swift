@@ -61,11 +61,12 @@ public struct CopyMap: Sendable {
     /// How records get from one place to another.
     public enum Route: String, Sendable, Codable {
         case deadLetters = "dead-letters"
-        case unmirrored, archive, derived, tier, deleted, mirror
+        case copied, unmirrored, archive, derived, tier, deleted, mirror
 
         init(_ kind: CopyOrigin.Kind) {
             switch kind {
             case .deadLetters, .headers: self = .deadLetters
+            case .copied: self = .copied
             case .unmirrored: self = .unmirrored
             case .archive: self = .archive
             case .derived: self = .derived

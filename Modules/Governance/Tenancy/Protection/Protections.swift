@@ -90,7 +90,7 @@ extension Protections {
     }
 
     private func mayDeclare(_ origin: CopyOrigin, for tenant: String, in environment: String) throws -> Bool {
-        guard origin.kind == .derived || origin.kind.isDeadLetters else { return false }
+        guard origin.kind == .derived || origin.kind == .copied || origin.kind.isDeadLetters else { return false }
         let owner = try find(OwnedTopic.self, OwnedTopic.id(environment, origin.topic))?.tenant
         return try owner ?? NameClaim.tenant(ofTopic: origin.topic) == tenant
             || readGrants(of: origin.topic, in: environment).contains { $0.application.hasPrefix("\(tenant).") }

@@ -121,9 +121,6 @@ package struct NewOffsets: APIBody {
         }
     }
 
-    /// Ends the refusal for a group that has members. The tool knows by it that waiting can help.
-    package static let membersAdvice = "stop its consumers first"
-
     /// A whole topic. Without it and without `selection`, the reset covers all topics that the group reads.
     package var topic: String?
     package var selection: [Choice]?

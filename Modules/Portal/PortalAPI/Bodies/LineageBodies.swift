@@ -12,20 +12,31 @@ package struct LineageBody: APIBody {
     package var graph: LineageGraphBody
     /// Absent unless the topic is derived, or a derived topic reads it.
     package var columns: [ColumnEdge]?
+    /// The topics between which people have copied records; absent if there are none.
+    package var copies: [CopyArrow]?
 
     package init(
         topic: String, tenant: String, environment: String, from: String, to: String, producers: [LineageUser],
-        consumers: [LineageUser], graph: LineageGraphBody, columns: [ColumnEdge]? = nil
+        consumers: [LineageUser], graph: LineageGraphBody, columns: [ColumnEdge]? = nil, copies: [CopyArrow]? = nil
     ) {
-        self.columns = columns
+        (self.columns, self.copies) = (columns, copies)
         (self.topic, self.tenant, self.environment, self.from) = (topic, tenant, environment, from)
         (self.to, self.producers, self.consumers, self.graph) = (to, producers, consumers, graph)
     }
 
     package static let example = LineageBody(
         topic: "payments.orders", tenant: "payments", environment: "production", from: "2027-12-02", to: "2027-12-31",
-        producers: [.example], consumers: [.example], graph: .example, columns: [.example])
+        producers: [.example], consumers: [.example], graph: .example, columns: [.example], copies: [.example])
     package static let schemaName = "Lineage"
+}
+
+/// Points from a topic to one into which its records were copied.
+package struct CopyArrow: APIBody {
+    package var from, to: String
+
+    package init(from: String, to: String) { (self.from, self.to) = (from, to) }
+
+    package static let example = CopyArrow(from: "payments.orders", to: "payments.orders-test")
 }
 
 /// A producer or consumer of the topic.

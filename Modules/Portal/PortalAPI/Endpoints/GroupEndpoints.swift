@@ -13,6 +13,10 @@ package enum GroupEndpoints {
     package static let reset = Endpoint<NewOffsets, MovedOffsets>(
         .post(retry: .atMostOnce), "groups/{group}/reset",
         "Move the offsets of a group that has no members, to replay or skip", .developer, query: [.environment])
+    package static let moveToDeadLetters = Endpoint<DeadLetterMove, DeadLetterMove>(
+        .post(retry: .atMostOnce), "groups/{group}/dead-letters",
+        "Write a stopped group's next record to a dead-letter topic, and then skip it", .developer,
+        query: [.environment])
     package static let delete = Endpoint<NoContent, NoContent>(
         .delete, "groups/{group}", "Delete a group that has no members, with its offsets", .developer,
         query: [.environment])

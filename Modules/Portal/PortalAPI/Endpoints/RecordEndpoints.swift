@@ -15,6 +15,17 @@ package enum RecordEndpoints {
     package static let send = Endpoint<NewRecord, SentRecord>(
         .post(retry: .atMostOnce), "topics/{topic}/records", "Send a record, encoded by the topic's schemas",
         .developer, query: [.environment])
+    package static let copy = Endpoint<NewCopy, CopiedRecords>(
+        .post(retry: .atMostOnce), "topics/{topic}/records/copy",
+        "Copy the committed records of a search to another topic, in steps", .developer,
+        query: [.environment] + .recordSelection)
+    package static let resend = Endpoint<RecordEdit, ResentRecord>(
+        .post(retry: .atMostOnce), "topics/{topic}/records/{partition}/{offset}/resend",
+        "Send one record again, with changes", .developer, query: [.environment])
+    package static let trace = Endpoint<NoContent, RecordTrace>(
+        .get, "topics/{topic}/records/trace", "Search the topics of a lineage for one id", .viewer,
+        query: [.environment, .tracedID, .lineageDepth]
+            + [Parameter].recordSelection.filter { ["from", "to"].contains($0.name) })
     package static let sendBatch = Endpoint<NewBatch, SentBatch>(
         .post(retry: .atMostOnce), "record-batches/{topic}", "Send up to 2 MiB of records, byte for byte", .developer,
         query: [.environment])
@@ -36,6 +47,8 @@ extension Parameter {
             + "message. Absent: `encoded`, the JSON encoding of the format")
     package static let recordFileFormat = Parameter(
         "format", RecordFileFormat.self, meaning: "`csv` gives a column for each field. Absent: `jsonl`")
+    package static let tracedID = Parameter(
+        name: "id", meaning: "A whole word or number in the key, the value or a header's value, in any letter case")
     package static let wholeRecords = Parameter(
         name: "whole", meaning: "Leaves long texts uncut", schema: ["type": "boolean"])
     package static let maxBytes = Parameter(
@@ -45,7 +58,7 @@ extension Parameter {
 
 extension [Parameter] {
     /// What selects records, in the API and in the addresses of pages.
-    package static let recordQuery: [Parameter] = [
+    package static let recordSelection: [Parameter] = [
         Parameter(name: "key", meaning: "The whole key"),
         Parameter(name: "contains", meaning: "A part of the key, the value or a header's value, in any letter case"),
         Parameter(
@@ -59,10 +72,15 @@ extension [Parameter] {
         Parameter(name: "to", meaning: "The latest timestamp, which is included; written as `from`"),
         Parameter(name: "partition", meaning: "Only this partition", schema: ["type": "integer", "minimum": 0]),
         Parameter(name: "offset", meaning: "The offset to begin at", schema: ["type": "integer", "minimum": 0]),
-        Parameter(
-            "order", RecordOrder.self,
-            meaning: "Which come first. Absent: the oldest with `from`, `offset` or `after`, and else the newest"),
-        Parameter(name: "after", meaning: "`end` of an earlier answer: only what has arrived since"),
-        Parameter(name: "cursor", meaning: "`next` of the part before, with the same other parameters"),
     ]
+
+    /// A selection, its order, and the place from which a scan goes on.
+    package static let recordQuery: [Parameter] =
+        recordSelection + [
+            Parameter(
+                "order", RecordOrder.self,
+                meaning: "Which come first. Absent: the oldest with `from`, `offset` or `after`, and else the newest"),
+            Parameter(name: "after", meaning: "`end` of an earlier answer: only what has arrived since"),
+            Parameter(name: "cursor", meaning: "`next` of the part before, with the same other parameters"),
+        ]
 }

@@ -5,6 +5,7 @@ import AdminProtocol
 import Foundation
 import PortalAPI
 import Primitives
+import Tenancy
 import WireProtocol
 
 extension TeamSession {
@@ -60,7 +61,7 @@ extension TeamSession {
                 ($0.isNew, $0.groupType) = (moved.newGroupType != nil, moved.newGroupType ?? "")
             }
         } catch let refusal as PortalRefusal {
-            guard refusal.problem.detail.hasSuffix(NewOffsets.membersAdvice) else { throw refusal.error }
+            guard refusal.problem.code == ProblemCode(.hasMembers) else { throw refusal.error }
             throw RPCError(.refused, refusal.problem.detail, reason: GroupResetOffsets.membersReason)
         }
     }

@@ -19,10 +19,12 @@ extension CopyMap {
             guard let parent = numbers[arrow.from] else { continue }
             if let remote = place.cluster, (remote, place.name) == source || remote == cluster { continue }
             if place.kind != .absent {
+                // A source of 0.6.0 would take a route that it does not know for a mirror.
+                let route: Route = arrow.route == .copied ? .derived : arrow.route
                 announced.append(
                     .with {
                         ($0.kind, $0.cluster, $0.name) = (place.kind.rawValue, place.cluster ?? cluster, place.name)
-                        ($0.region, $0.parent, $0.route) = (place.region ?? "", parent, arrow.route.rawValue)
+                        ($0.region, $0.parent, $0.route) = (place.region ?? "", parent, route.rawValue)
                     })
             }
             numbers[arrow.to] = place.kind == .absent ? parent : Int32(announced.count)

@@ -69,7 +69,9 @@ extension GroupService {
         let groups = try self.environment(environment).groups
         let plan = Replay(try await groups.reset(request), to: target, of: seen.status)
         try plan.check(against: choices, origin: origin)
-        try plan.checkIsNoTime(wish.to, at: clock.now)
+        if let doubt = target.doubt(typedAs: wish.to, reaching: plan.moves.map(\.to), at: clock.now) {
+            throw TenancyRefusal.invalid(field: "to", doubt, validValue: "")
+        }
         guard !isDryRun else { return plan }
         request.validateOnly = false
         // Of two requests that have both passed the checks, the second would shift the group once more.
@@ -193,17 +195,6 @@ extension Replay {
             throw TenancyRefusal.conflict(.outdated, "the group has moved since the preview, so nothing was changed")
         }
     }
-
-    /// An offset beyond the log moves the group to the end, so `20271231` or epoch seconds would skip the backlog.
-    fileprivate func checkIsNoTime(_ text: String, at now: Timestamp) throws {
-        let word = text.filter { !$0.isWhitespace }
-        guard time == nil, word.first?.isNumber == true, let number = Int64(word),
-            moves.allSatisfy({ $0.to < number }), let meant = try? TypedTime(word, at: now).start
-        else { return }
-        throw TenancyRefusal.invalid(
-            field: "to", "is beyond the last offset, and could mean '\(Moment(meant).text)' or 'latest'", validValue: ""
-        )
-    }
 }
 
 extension ClusterGroups {
@@ -234,7 +225,7 @@ extension ClusterGroups {
             return try await change(admin)
         } catch let error as RPCError where error.reason == "NON_EMPTY_GROUP" {
             throw TenancyRefusal.conflict(
-                .inUse, "the consumer group '\(group)' has members: \(NewOffsets.membersAdvice)")
+                .hasMembers, "the consumer group '\(group)' has members: stop its consumers first")
         } catch let error as RPCError where error.code == .notFound {
             throw TenancyRefusal.notFound("consumer group", name: group)
         } catch let error as RPCError where [.refused, .invalidRequest].contains(error.code) && !error.isRetryable {
@@ -245,10 +236,7 @@ extension ClusterGroups {
 
 extension Admin.OffsetTarget {
     fileprivate static func parse(_ text: String, at now: Timestamp) throws -> Self {
-        let word = text.filter { !$0.isWhitespace }
-        // A plain number of 13 digits counts milliseconds since 1970.
-        let isEpochTime = word.count == 13 && word.allSatisfy(\.isNumber)
-        if !isEpochTime, let position = Self(position: word) { return position }
+        if let position = Self(position: text.filter { !$0.isWhitespace }) { return position }
         guard let time = try ReplayTime.read(text, field: "to", at: now) else {
             throw TenancyRefusal.invalid(
                 field: "to",

@@ -42,7 +42,7 @@ extension GroupPages {
         } catch let refusal as TenancyRefusal {
             if visit.refreshedPart == nil { RequestTrail.note { $0.refusal = refusal } }
             switch refusal {
-            case .conflict(.inUse, let message) where message.hasSuffix(NewOffsets.membersAdvice):
+            case .conflict(.hasMembers, _):
                 return page(replaying: group, form, waiting(for: group, visit))
             case .invalid("selection", let message, _): form.note(message, at: "partitions")
             default: form.note(refusal)

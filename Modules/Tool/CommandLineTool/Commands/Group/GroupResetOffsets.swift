@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Foundation
+import PortalAPI
 import Primitives
 import Text
 import WireProtocol
@@ -72,11 +73,8 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
         let selection = topic.map(\.message)
         let planned = try await planOnceStopped(cluster, selection, in: context)
         let plan = planned.partitions
-        // An offset beyond the log moves the group to the end, so a timestamp without its @ would skip the backlog.
-        if target.kind == .offset, target.offset.rawValue >= 1_000_000_000_000,
-            target.offset.rawValue <= Date.timestamp.rawValue, plan.allSatisfy({ $0.newOffset < target.offset })
-        {
-            throw Failure.usage("'\(to.text)' could mean '@\(to.text)' or 'latest': write one of these")
+        if let doubt = target.doubt(typedAs: to.text, reaching: plan.map(\.newOffset.rawValue), at: Date.timestamp) {
+            throw Failure.usage("'\(to.text)' \(doubt): write one of these")
         }
         let new = planned.isNew && type == nil ? planned.groupType : nil
         if confirmation.validateOnly {
