@@ -53,7 +53,7 @@ package enum LagCause: Hashable, Sendable {
             if let stuck { return .stuck(topic: topic.name, partition: stuck.index) }
         }
         guard group.lagMilliseconds >= toleranceMilliseconds else { return group.isLagKnown ? .upToDate : .unknown }
-        guard let (read, written) = group.rates else { return .behind }
+        guard let (read, written) = group.presentRates ?? group.rates else { return .behind }
         if read > written { return .catchingUp(seconds: Int64(min(Double(group.lag) / (read - written), 1e9))) }
         return hotPartition(of: group) ?? (written > 0 ? .slowerThanWriters(read: read, written: written) : .behind)
     }
@@ -166,8 +166,15 @@ extension GroupStatus {
     }
 
     /// Records a second over the last minutes; nil until the portal has watched long enough.
-    package var rates: (read: Double, written: Double)? {
-        let rates = partitions.compactMap(\.rates)
-        return rates.isEmpty ? nil : (rates.reduce(0) { $0 + $1.read }, rates.reduce(0) { $0 + $1.written })
+    package var rates: (read: Double, written: Double)? { Self.sum(of: partitions.compactMap(\.rates)) }
+
+    /// Records a second in about the last minute; nil until the portal has watched for half a minute, and while the
+    /// cluster does not answer.
+    package var presentRates: (read: Double, written: Double)? {
+        isStale ? nil : Self.sum(of: topics.compactMap(\.presentRates))
+    }
+
+    private static func sum(of rates: [(read: Double, written: Double)]) -> (read: Double, written: Double)? {
+        rates.isEmpty ? nil : (rates.reduce(0) { $0 + $1.read }, rates.reduce(0) { $0 + $1.written })
     }
 }

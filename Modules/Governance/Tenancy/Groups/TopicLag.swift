@@ -7,6 +7,8 @@ package struct TopicLag: Sendable {
     package var name: String
     /// Sorted by index.
     package var partitions: [PartitionLag]
+    /// Records a second in about the last minute; nil if that is not known.
+    package var presentRates: (read: Double, written: Double)?
     /// The last three hours in steps of a minute, and the last day in steps of a quarter of an hour.
     package private(set) var hours = LagHistory(stepMilliseconds: 60_000, stepCount: 180)
     package private(set) var day = LagHistory(stepMilliseconds: 900_000, stepCount: 96)

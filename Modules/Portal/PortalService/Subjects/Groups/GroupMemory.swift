@@ -9,7 +9,7 @@ internal import Tenancy
 actor GroupMemory {
     private var groups: [String: GroupStatus] = [:]
     /// By the name of the group.
-    private(set) var paces: [String: GroupPace] = [:]
+    private var paces: [String: GroupPace] = [:]
     /// The names of the groups by topic, and by claimant.
     private var readers: [String: Set<String>] = [:]
     private var claimed: [String: Set<String>] = [:]
@@ -37,7 +37,7 @@ actor GroupMemory {
             var pace = paces[reading.name] ?? GroupPace()
             if let earlier {
                 reading.follow(earlier)
-                pace.note(reading, after: earlier)
+                pace.note(&reading, after: earlier)
             }
             if earlier?.topics.map(\.name) != reading.topics.map(\.name) {
                 forget([reading.name])

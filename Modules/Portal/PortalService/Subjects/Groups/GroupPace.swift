@@ -22,13 +22,14 @@ package struct GroupPace: Sendable {
 
     package init() {}
 
-    package mutating func note(_ reading: GroupStatus, after earlier: GroupStatus) {
+    /// Gives the topics of `reading` their present rates.
+    package mutating func note(_ reading: inout GroupStatus, after earlier: GroupStatus) {
         let seconds = Double(reading.seenAt.rawValue - earlier.seenAt.rawValue) / 1_000
         let known = steps
         steps = [:]
         guard (0...Self.gapSecondsMax).contains(seconds) else { return }
         let before = Dictionary(earlier.topics.map { ($0.name, $0.partitions) }) { $1 }
-        for topic in reading.topics {
+        for (index, topic) in reading.topics.enumerated() {
             guard let partitions = before[topic.name] else { continue }
             var kept = known[topic.name] ?? []
             var step = Step(seconds: 0, read: 0, written: 0)
@@ -42,22 +43,11 @@ package struct GroupPace: Sendable {
             kept.append(step)
             while kept.dropFirst().reduce(0, { $0 + $1.seconds }) >= Self.windowSeconds { kept.removeFirst() }
             steps[topic.name] = kept
+            let watched = kept.reduce(0) { $0 + $1.seconds }
+            guard watched >= Self.watchedSecondsMin else { continue }
+            let (read, written) = (kept.reduce(0) { $0 + $1.read }, kept.reduce(0) { $0 + $1.written })
+            reading.topics[index].presentRates = (read / watched, written / watched)
         }
-    }
-
-    /// Records a second in the topics that `group` shows; nil until the portal has watched for half a minute, and while
-    /// the cluster does not answer.
-    package func rates(of group: GroupStatus) -> (read: Double, written: Double)? {
-        guard !group.isStale else { return nil }
-        var rates: (read: Double, written: Double)?
-        for topic in group.topics {
-            let steps = steps[topic.name] ?? []
-            let seconds = steps.reduce(0) { $0 + $1.seconds }
-            guard seconds >= Self.watchedSecondsMin else { continue }
-            let (read, written) = (steps.reduce(0) { $0 + $1.read }, steps.reduce(0) { $0 + $1.written })
-            rates = ((rates?.read ?? 0) + read / seconds, (rates?.written ?? 0) + written / seconds)
-        }
-        return rates
     }
 
     /// A replay moves an offset back, which counts as no record.

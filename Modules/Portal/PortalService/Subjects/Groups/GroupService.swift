@@ -12,10 +12,6 @@ package struct SeenGroup: Sendable {
     package var tenant: String?
     /// The account's role in that tenant; nil if the account only owns a topic that the group reads.
     package var role: TenantRole?
-    var pace: GroupPace?
-
-    /// Records a second in about the last minute; nil if that is not known.
-    package var presentRates: (read: Double, written: Double)? { pace?.rates(of: status) }
 
     /// Whether the account may move the group's offsets.
     package var mayEdit: Bool { role ?? .viewer >= .developer }
@@ -104,8 +100,7 @@ package struct GroupService: SubjectService {
 
     /// Looks each tenant and each topic up once, however many groups share it.
     private func seen(_ groups: [GroupStatus], by account: Account) async throws -> [SeenGroup] {
-        guard let first = groups.first else { return [] }
-        let paces = try await environment(first.environment).groups.memory.paces
+        guard !groups.isEmpty else { return [] }
         return try await store.read { rows in
             var seen: [SeenGroup] = []
             var isOwned: [String: Bool] = [:]
@@ -124,7 +119,6 @@ package struct GroupService: SubjectService {
                     if !topics.isEmpty { seen.append(SeenGroup(status: group.limited(to: topics), tenant: tenant)) }
                 }
             }
-            for index in seen.indices { seen[index].pace = paces[seen[index].status.name] }
             return seen.sorted { $0.status.name < $1.status.name }
         }
     }

@@ -34,7 +34,7 @@ extension GroupPages {
             PageLink("Show the record", nextRecordHref(of: group, topic: $0.topic, partition: $0.partition))
         }
         let present = Stack([
-            Self.staleWarning([group]), Tiles(group.facts(presentRates: seen.presentRates)),
+            Self.staleWarning([group]), Tiles(group.facts),
             Callout(group.explanation, group.tone, link: stuck), group.uncommittedNote, group.migrationNote,
         ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
@@ -127,7 +127,7 @@ extension GroupPages {
 }
 
 extension GroupStatus {
-    fileprivate func facts(presentRates: (read: Double, written: Double)?) -> [Fact] {
+    fileprivate var facts: [Fact] {
         let inFlight = kind == .share ? "\(Wording.grouped(inFlightCount)) in flight" : "in all its partitions"
         var age = "age of the oldest unread record"
         if case .catchingUp(let seconds) = cause {

@@ -124,7 +124,7 @@ struct GroupPages: SubjectPages {
             .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
             .init(cause == .unknown ? "–" : Wording.grouped(group.lag)),
             .init(group.behind ?? (cause == .unknown ? "–" : "< 1 second"), isWarning: cause.needsAttention),
-            .init(recordsPerSecond: seen.presentRates?.read), .init("\(group.members.count)"),
+            .init(recordsPerSecond: group.presentRates?.read), .init("\(group.members.count)"),
         ]
     }
 

@@ -11,16 +11,21 @@ struct GroupPaceTests {
         var pace = GroupPace()
         var group: GroupStatus?
 
-        var read: Double? { group.flatMap(pace.rates)?.read }
+        var read: Double? { group?.presentRates?.read }
 
         /// The group reads two topics alike, and each gets 100 records a second.
         mutating func note(committed: Int64, at second: Int64) {
-            let partition = PartitionLag(0, committed: committed, end: 100 * second, lag: 0, lagMilliseconds: 0)
-            let reading = GroupStatus(
-                "pay.bill", in: "production", state: "Stable", members: [],
+            let partition = PartitionLag(
+                0, committed: committed, end: 100 * second, lag: 1_000, lagMilliseconds: 90_000)
+            var reading = GroupStatus(
+                "pay.bill", in: "production", state: "Stable",
+                members: [GroupStatus.Member(id: "m", clientID: "c", host: "h", assignment: [:])],
                 topics: [TopicLag("orders", [partition]), TopicLag("refunds", [partition])],
                 at: Timestamp(second * 1_000))
-            if let group { pace.note(reading, after: group) }
+            if let group {
+                reading.follow(group)
+                pace.note(&reading, after: group)
+            }
             group = reading
         }
     }
@@ -34,8 +39,19 @@ struct GroupPaceTests {
         }
         let group = try #require(watch.group)
         #expect(watch.read == 0)
-        #expect(watch.pace.rates(of: group)?.written == 200)
-        #expect(watch.pace.rates(of: group.limited(to: ["orders"]))?.written == 100)
+        #expect(group.presentRates?.written == 200)
+        #expect(group.limited(to: ["orders"]).presentRates?.written == 100)
+    }
+
+    @Test("a group that has slowed down is too slow, although its average still exceeds that of the writers")
+    func slowed() throws {
+        var watch = Watch()
+        for second in stride(from: Int64(0), through: 680, by: 10) {
+            watch.note(committed: 300 * min(second, 600) + 10 * max(0, second - 600), at: second)
+        }
+        let group = try #require(watch.group)
+        #expect(group.rates.map { $0.read > $0.written } == true)
+        #expect(group.cause == .slowerThanWriters(read: 20, written: 200))
     }
 
     @Test("a replay counts as no record, and the rates are unknown during and just after an outage")
