@@ -56,6 +56,8 @@ package actor AuditLog {
     private let isBehind: Atomic<Bool>
     /// The entries for which the backlog has had no room.
     private var omittedCount = 0
+    /// Whether the cluster kept an audit log when it got the last entry.
+    private var wasKept = true
     /// Why the cluster has not taken the last entries that it was sent.
     private var cause = "the cluster takes no writes"
 
@@ -89,9 +91,9 @@ package actor AuditLog {
                 let isKept = try await Task { [admin, monitor] in
                     try await monitor.whileWritable { try await admin.appendAudit([action]) }
                 }.value
-                if !isKept {
-                    logger.info("the cluster keeps no audit log, so this is recorded here", metadata: metadata)
-                }
+                if wasKept, !isKept { logger.info("the cluster keeps no audit log, so its entries follow here") }
+                wasKept = isKept
+                if !isKept { logger.info("audit", metadata: metadata) }
                 return
             } catch {
                 cause = "\(error)"

@@ -185,11 +185,12 @@ struct CommandTests {
         }
     }
 
-    @Test("doctor groups findings, worst first, and ends with 1")
+    @Test("doctor groups findings, worst first, says the same of two brokers once, and ends with 1")
     func doctor() async throws {
         let findings: [Admin.Finding] = [
             .with { ($0.check, $0.severity, $0.subject, $0.summary) = ("clock", .warning, "broker 1", "it is late") },
             .with { ($0.check, $0.severity, $0.subject, $0.command) = ("disk-space", .critical, "broker 1", "df -h") },
+            .with { ($0.check, $0.severity, $0.subject, $0.summary) = ("clock", .warning, "broker 2", "it is late") },
         ]
         try await ScriptedNode.with(findings: findings) { node in
             let run = await tool(["doctor", "--cluster", node.address])
@@ -198,6 +199,8 @@ struct CommandTests {
             let warning = try #require(run.output.range(of: "warning\n"))
             #expect(critical.lowerBound < warning.lowerBound)
             #expect(run.output.contains("    $ df -h\n"))
+            #expect(run.output.contains("\n  broker 1, broker 2: it is late [clock]\n"))
+            #expect(run.output.hasSuffix(" checks ran; --evidence lists them\n"))
         }
         try await ScriptedNode.with { node in
             let run = await tool(["doctor", "--cluster", node.address, "-o", "json"])

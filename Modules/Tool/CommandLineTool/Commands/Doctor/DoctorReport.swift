@@ -32,12 +32,14 @@ struct DoctorReport: Report {
             lines += section(severity.style.applied(to: "\(severity)", on: terminal), open)
         }
         lines += section(TextStyle.bold.applied(to: "acknowledged", on: terminal), acknowledged)
+        let checks = "\(Wording.count(checksRun.count, "check")) ran"
         if isWell {
             let words = acknowledged.isEmpty ? "all is well" : "nothing else was found wrong"
-            lines.append(TextStyle.good.applied(to: words, on: terminal) + " with \(address)")
+            lines.append(TextStyle.good.applied(to: words, on: terminal) + " with \(address); \(checks)")
+        } else if !showsEvidence {
+            lines.append("\(checks); --evidence lists them")
         }
-        let checks = "\(Wording.count(checksRun.count, "check")) ran: \(checksRun.joined(separator: ", "))"
-        return lines + (showsEvidence ? verdict.table(on: terminal) : TextWidth.wrap(checks, to: terminal.width))
+        return lines + (showsEvidence ? verdict.table(on: terminal) : [])
     }
 
     private func section(_ heading: String, _ groups: [FindingGroup]) -> [String] {
@@ -45,8 +47,8 @@ struct DoctorReport: Report {
         var lines: [String] = []
         for (index, group) in groups.enumerated() {
             let cause = group.cause
-            lines.append("  \(cause.line)")
-            lines += group.effects.prefix(Self.effectCountMax).map { "    - \($0.line)" }
+            lines.append("  \(cause.line(about: Self.list(group.subjects)))")
+            lines += group.effects.prefix(Self.effectCountMax).map { "    - \($0.line(about: $0.subject))" }
             if group.effects.count > Self.effectCountMax {
                 lines.append("    - and \(group.effects.count - Self.effectCountMax) more, which --output json lists")
             }
@@ -59,20 +61,35 @@ struct DoctorReport: Report {
         }
         return [heading] + lines.map(\.printable) + [""]
     }
+
+    private static func list(_ subjects: [String]) -> String {
+        let rest = subjects.count - effectCountMax
+        return subjects.prefix(effectCountMax).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
+    }
 }
 
-/// A finding with those that follow from it.
+/// A finding with those that follow from it. It stands for all that differ only in their subject, as those of every
+/// broker do.
 private struct FindingGroup {
     let cause: Admin.Finding
-    let effects: [Admin.Finding]
+    var subjects: [String] = []
+    var effects: [Admin.Finding] = []
 
     static func all(in findings: [Admin.Finding]) -> [FindingGroup] {
         var effects = Dictionary(grouping: findings.filter { !$0.causeCheck.isEmpty }) {
             [$0.causeCheck, $0.causeSubject]
         }
-        return findings.filter(\.causeCheck.isEmpty).map {
-            FindingGroup(cause: $0, effects: effects.removeValue(forKey: [$0.check, $0.subject]) ?? [])
+        var groups: [FindingGroup] = []
+        var places: [[String]: Int] = [:]
+        for finding in findings where finding.causeCheck.isEmpty {
+            let acknowledgement = "\(finding.acknowledgedUntil?.rawValue ?? 0) \(finding.acknowledgedReason)"
+            let alike = [finding.check, "\(finding.severity)", finding.summary, acknowledgement] + finding.advice
+            let place = places[alike] ?? groups.count
+            if places.updateValue(place, forKey: alike) == nil { groups.append(FindingGroup(cause: finding)) }
+            groups[place].subjects.append(finding.subject)
+            groups[place].effects += effects.removeValue(forKey: [finding.check, finding.subject]) ?? []
         }
+        return groups
     }
 
     private var open: [Admin.Finding] { ([cause] + effects).filter { $0.acknowledgedUntil == nil } }
@@ -84,7 +101,7 @@ private struct FindingGroup {
 }
 
 extension Admin.Finding {
-    fileprivate var line: String { "\(subject): \(summary) [\(check)]" }
+    fileprivate func line(about subjects: String) -> String { "\(subjects): \(summary) [\(check)]" }
 
     fileprivate var advice: [String] {
         (remedy.isEmpty ? [] : ["    \(remedy)"]) + (command.isEmpty ? [] : ["    $ \(command)"])
