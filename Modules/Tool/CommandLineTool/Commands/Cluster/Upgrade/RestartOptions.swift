@@ -29,7 +29,7 @@ struct RestartOptions: ParsableArguments {
             throw Failure(refusal)
         }
         var nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
-        // Without a command the brokers can still be restarted, and the verdict names the portals that stay behind.
+        // Without a command the brokers can still be restarted. The portals then keep running.
         if only == .portals || only == nil && (restartCommand != nil || confirmation.validateOnly) {
             nodes += UpgradePlan.portals(in: try await node.client.nodeReports())
         }
