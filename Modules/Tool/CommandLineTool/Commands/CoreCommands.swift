@@ -8,7 +8,7 @@ package enum CoreCommands {
 
     package static let cluster: Commands = [
         ClusterCommand.self, PartitionCommand.self, ConfigCommand.self, DoctorCommand.self, BenchCommand.self,
-        DeployCommand.self, SupportBundleCommand.self,
+        DeployCommand.self, EraseCommand.self, SupportBundleCommand.self,
     ]
     package static let topics: Commands = [
         TopicCommand.self, GroupCommand.self, TransactionCommand.self, DeadLetterCommand.self,
@@ -17,7 +17,7 @@ package enum CoreCommands {
     package static let lake: Commands = [TableCommand.self, SQLCommand.self, DerivedCommand.self]
     package static let recovery: Commands = [TierCommand.self, LinkCommand.self]
     package static let security: Commands = [
-        AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self, EraseCommand.self,
+        AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self,
         PrivacyCommand.self, SinkCommand.self,
     ]
     package static let selfService: Commands = [

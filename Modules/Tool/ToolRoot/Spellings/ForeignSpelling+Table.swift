@@ -35,7 +35,7 @@ extension ForeignSpelling {
         .init("acls kafka-acls security", in: [""], .term(for: "acl")),
         .init("chargeback showback", in: [""], .term(for: "statement")),
         .init("failover mirror", in: [""], .term(for: "link")),
-        .init("gdpr", in: [""], .term(for: "erase")),
+        .init("gdpr", in: [""], .term(for: "privacy")),
         .init("mtls tls", in: [""], .term(for: "certs")),
         .init("rbac", in: [""], .term(for: "role")),
         .init("registry", in: [""], .term(for: "schema")),

@@ -60,7 +60,7 @@ struct UsageTests {
             (["topic", "lst"], "list"), (["help", "topc"], "topic"), (["help", "topic", "lst"], "list"),
             (["--output", "json", "help", "grup"], "group"),
             (["cluster", "brokers", "unregster"], "unregister"), (["grup", "lag"], "group"),
-            (["slo"], "objective"), (["help", "GDPR"], "erase"),
+            (["slo"], "objective"), (["help", "GDPR"], "privacy"),
         ])
     func slips(arguments: [String], meant: String) async {
         let run = await tool(arguments)

@@ -8,6 +8,11 @@ import Text
 struct PrivacyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "privacy", abstract: "Finds, exports or erases people in all topics at once (GDPR).",
+        discussion: """
+            EXAMPLES:
+              myelin privacy erase --subject customer-4711 --reference PRIVACY-128 --wait
+              myelin privacy report 8be21f07c3aa > certificate.txt
+            """,
         subcommands: [
             PrivacyFind.self, PrivacyExport.self, PrivacyErase.self, PrivacyList.self, PrivacyShow.self,
             PrivacyReport.self, PrivacyDownload.self, PrivacyRepeat.self, PrivacyClose.self, PrivacyAudit.self,
@@ -82,7 +87,8 @@ struct PrivacyErase: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "erase", abstract: "Erases people's records from all topics, permanently.",
         discussion: """
-            The teams that own or use the topics are told. Without a terminal it needs --yes.
+            The teams that own or use the topics are told. Without a terminal it needs --yes. It is for privacy \
+            officers and the platform's administrators. A tenant's admin has 'topic erase' for the tenant's own topics.
 
             EXAMPLES:
               myelin privacy erase --subjects-file people.txt --reference PRIVACY-128 --yes --wait

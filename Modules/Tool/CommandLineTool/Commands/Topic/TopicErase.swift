@@ -8,10 +8,10 @@ import Text
 
 struct TopicErase: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "erase", abstract: "Erases people's records from a topic of your tenant, through the portal.",
+        commandName: "erase", abstract: "Erases people from one topic. 'privacy erase' covers all topics.",
         discussion: """
-            It needs the role admin, and myelin.erasure.subject on the topic. The tenants that use the topic are told. \
-            'erase start' is the command of the cluster's operators.
+            It needs the role admin in the topic's tenant, and myelin.erasure.subject on the topic. The tenants that \
+            use the topic are told.
 
             EXAMPLES:
               myelin topic erase payments.orders --subject customer-4711 --wait
