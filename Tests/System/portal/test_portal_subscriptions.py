@@ -437,6 +437,6 @@ def test_a_standby_sends_nothing_and_skips_nothing_after_a_failover(hooks: HookS
     loss = until(lambda: untied.show().get("loss"), "the stop", untied.show)
     assert "Offsets 0 to 5 of partition 0 may have records" in loss["problem"] and not untied.receiver.posts
     untied.post("accept-loss", loss=loss["name"])
-    untied.awaits([int(value) for value in links.values(new, returns)[6:]])
+    untied.awaits([int(record.value) for (_, offset), record in links.dump(new, returns).items() if offset >= 6])
     sent = [record for post in stuck.receiver.posts for record in post.body["records"]]
     assert len({record["id"] for record in sent}) == 5
