@@ -79,3 +79,14 @@ extension CreatedWebhook {
             id: webhook.id, name: webhook.name, url: webhook.url, secret: webhook.secret, trouble: webhook.trouble)
     }
 }
+
+extension Webhook {
+    /// Reads a choice of notices as people type it.
+    package static func notices(in text: String) -> [String] {
+        text.lowercased().split { $0 == "," || $0.isWhitespace }.map(String.init).filter { $0 != "none" }
+    }
+
+    package static func text(of notices: [String]) -> String {
+        notices.isEmpty ? "none" : notices.joined(separator: ", ")
+    }
+}
