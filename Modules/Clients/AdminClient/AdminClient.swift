@@ -12,6 +12,9 @@ public import WireProtocol
 /// `message` says what is wrong and whose `remedy` says what to do. The items of one request fail independently, each
 /// with its own `error`.
 public final class AdminClient: Sendable {
+    /// Each call of the current task calls it first, so that a service can count what a request costs.
+    @TaskLocal package static var noteCall: (@Sendable () -> Void)?
+
     /// One RPC client per address: those that the caller named, then those of `learnBrokers`.
     private let known: Mutex<[RPCClient]>
     private let namedCount: Int
@@ -132,6 +135,7 @@ public final class AdminClient: Sendable {
         _ method: UnaryMethod<Request, Response>, _ request: Request
     ) async throws(RPCError) -> Response {
         let milliseconds = (request as? any SlowRequest)?.deadlineMilliseconds
+        Self.noteCall?()
         var attemptCount = 0
         while true {
             let (clients, turn) = (clients, turn.load(ordering: .relaxed))

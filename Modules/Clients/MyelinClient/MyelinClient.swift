@@ -18,6 +18,9 @@ package import WireProtocol
 /// It speaks the framed RPC of the brokers, on their RPC ports; inside, the requests are those of the Kafka protocol,
 /// so that it shares topics, groups and offsets with clients of any other language.
 public struct MyelinClient: Sendable {
+    /// Each request of the current task to a broker calls it first, so that a service can count them.
+    @TaskLocal package static var noteCall: (@Sendable () -> Void)?
+
     let cluster: Cluster
 
     /// Creates a client. It connects only when first used.

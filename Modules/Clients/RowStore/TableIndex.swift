@@ -17,13 +17,13 @@ package final class TableIndex: Sendable {
     static let rememberedOffsetCount: Int64 = 10_000
 
     private let settings: TableSettings
-    private let current: Mutex<DatabasePool>
-    private var pool: DatabasePool { current.withLock { $0 } }
+    private let current: Mutex<SnapshotPool>
+    private var pool: SnapshotPool { current.withLock { $0 } }
 
     /// Opens the file. If it is corrupt or has a different layout, it is replaced by an empty index.
     package init(_ settings: TableSettings) throws {
         self.settings = settings
-        let pool: DatabasePool
+        let pool: SnapshotPool
         do {
             pool = try Self.open(settings)
         } catch {
@@ -34,20 +34,18 @@ package final class TableIndex: Sendable {
         current = Mutex(pool)
     }
 
-    private static func open(_ settings: TableSettings) throws -> DatabasePool {
+    private static func open(_ settings: TableSettings) throws -> SnapshotPool {
         var configuration = Configuration()
         configuration.maximumReaderCount = 4
         configuration.busyMode = .timeout(5)
         // Anything lost in a crash is read again from the topic.
         // Each connection has a cache of its own, of 2 MiB by default, although the kernel caches the file for all.
         configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -256") }
-        let pool = try DatabasePool(path: settings.indexPath, configuration: configuration)
-        try pool.write { database in
+        return try SnapshotPool(DatabasePool(path: settings.indexPath, configuration: configuration)) { database in
             let hasState = try database.tableExists("state")
             guard try !hasState || state("layout", as: String.self, in: database) != settings.layout else { return }
             try clear(database, settings)
         }
-        return pool
     }
 
     package static func remove(_ path: String) throws {

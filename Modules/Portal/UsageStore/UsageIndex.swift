@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import GRDB
 internal import Metering
 package import Primitives
+internal import RowStore
 package import Usage
 
 /// The SQLite file that holds what was read from `__usage`, and the offset reached.
@@ -42,11 +43,10 @@ package final class UsageIndex: Sendable {
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
 
-    private let pool: DatabasePool
+    private let pool: SnapshotPool
 
     package init(path: String) throws {
-        pool = try .copy(at: path)
-        try pool.write { database in
+        pool = try SnapshotPool(.copy(at: path)) { database in
             switch try Int.fetchOne(database, sql: "PRAGMA user_version") {
             case Self.layout: break
             case 1: try Self.addSince(to: database)

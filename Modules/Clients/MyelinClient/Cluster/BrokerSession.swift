@@ -139,6 +139,7 @@ package final class BrokerSession: @unchecked Sendable {
     func exchange<Request: ProtocolRequest>(
         _ request: Request, version: Int16, withinMilliseconds milliseconds: Int64
     ) async throws(ClientError) -> Request.Response {
+        MyelinClient.noteCall?()
         let frame = try await awaitLoop { [self] (reply: Reply<SharedBytes>) in
             submit(request, version: version, withinMilliseconds: milliseconds, reply: reply.send)
         }
