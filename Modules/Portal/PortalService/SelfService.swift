@@ -18,6 +18,7 @@ package final class SelfService: Sendable {
     package let accounts: AccountService
     package let applications: ApplicationService
     package let batches: BatchService
+    package let clients: ClientService
     package let clusters: ClusterService
     package let completeness: CompletenessService
     package let contracts: ContractService
@@ -91,6 +92,7 @@ package final class SelfService: Sendable {
                 signInRules: signInRules, registration: registration,
                 provider: provider.map { IdentityProvider($0, clock: store.clock, logger: logger) },
                 passwords: passwords))
+        clients = ClientService(context: context)
         clusters = ClusterService(context: context)
         erasure = ErasureService(context: context, memory: ErasureMemory())
         grants = GrantService(context: context)

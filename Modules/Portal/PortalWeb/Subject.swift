@@ -21,7 +21,7 @@ package struct Subject: Sendable {
         LedgerSubject.definition, LineageSubject.definition, RetirementSubject.definition,
         CompletenessSubject.definition, ProductsSubject.definition, ContractsSubject.definition,
         PatternsSubject.definition, SearchSubject.definition, TermsSubject.definition, TeamTokensSubject.definition,
-        PlatformSubject.definition, ClusterSubject.definition,
+        PlatformSubject.definition, ClusterSubject.definition, ClientsSubject.definition,
     ]
 
     var api: (any SubjectAPI.Type)?

@@ -10,6 +10,7 @@ from harness.portal.api import Portal
 BOUNDS = {
     "one item for each cluster or node, and the doctor's abridged findings": [
         "/environments", "/health", "/cluster", "/access-reviews/{review}"],
+    "at most 2,000 clients, and the answer says whether it is cut": ["/clients"],
     "the mechanisms and issuers that a cluster's settings name": ["/login-options"],
     "the samples of a fixed period": ["/topics/{topic}/traffic", "/groups/{group}/history", "/cluster/history"],
     "the factors that the code declares": ["/product-gate"],

@@ -132,12 +132,19 @@ package struct ApplicationActivityView: APIBody {
     package var lastUsedAt: Moment?
     package var days: Int
     package var writtenBytes, readBytes: Int64
+    /// The latest that the brokers remember, which may be a failed login under its name.
+    package var lastRefusal: ClientRefusalView?
+    /// Whether every broker has told all its refusals.
+    package var areRefusalsChecked: Bool?
 
-    package init(lastUsedAt: Moment?, days: Int, writtenBytes: Int64, readBytes: Int64) {
+    package init(
+        lastUsedAt: Moment?, days: Int, writtenBytes: Int64, readBytes: Int64, clients: ClientList
+    ) {
         (self.lastUsedAt, self.days, self.writtenBytes, self.readBytes) = (lastUsedAt, days, writtenBytes, readBytes)
+        (lastRefusal, areRefusalsChecked) = (clients.lastRefused?.refusal, clients.gaps.isEmpty)
     }
 
     package static let example = ApplicationActivityView(
-        lastUsedAt: .example, days: 14, writtenBytes: 1_048_576, readBytes: 0)
+        lastUsedAt: .example, days: 14, writtenBytes: 1_048_576, readBytes: 0, clients: .example)
     package static let schemaName = "ApplicationActivity"
 }

@@ -11,7 +11,7 @@ package enum CoreCommands {
         DeployCommand.self, EraseCommand.self, SupportBundleCommand.self,
     ]
     package static let topics: Commands = [
-        TopicCommand.self, GroupCommand.self, TransactionCommand.self, DeadLetterCommand.self,
+        TopicCommand.self, GroupCommand.self, ClientCommand.self, TransactionCommand.self, DeadLetterCommand.self,
     ]
     package static let registry: Commands = [SchemaCommand.self]
     package static let lake: Commands = [TableCommand.self, SQLCommand.self, DerivedCommand.self]

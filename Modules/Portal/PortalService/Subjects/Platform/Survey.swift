@@ -18,6 +18,7 @@ struct Surveys: Sendable {
     let use = Survey<[ImportantTopic.Order: [ImportantTopic]]>()
     let drift = Survey<[ApplicationRulesView]>()
     let unused = Survey<[IdleThing]>()
+    let clients = Survey<ClientTroubles>()
     let map = Survey<MapRound>()
     let mapMemory = MapMemory()
 
@@ -28,6 +29,7 @@ struct Surveys: Sendable {
         await use.stop()
         await drift.stop()
         await unused.stop()
+        await clients.stop()
         await map.stop()
     }
 }

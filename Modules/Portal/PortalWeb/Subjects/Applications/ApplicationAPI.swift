@@ -23,7 +23,8 @@ struct ApplicationAPI: SubjectAPI {
             return OK(
                 ApplicationActivityView(
                     lastUsedAt: activity.lastUsedAt.map(Moment.init), days: activity.days.count,
-                    writtenBytes: activity.total.written.byteCount, readBytes: activity.total.read.byteCount))
+                    writtenBytes: activity.total.written.byteCount, readBytes: activity.total.read.byteCount,
+ clients: try await service.clients.list(of: application, for: call.account)))
         }
         .offered(on: ApplicationPath.page(":application"), by: "app activity")
         Route(ApplicationEndpoints.applications) { call in

@@ -3,6 +3,7 @@
 internal import Metering
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Text
 internal import Usage
@@ -83,12 +84,25 @@ extension ApplicationPages {
 }
 
 extension ApplicationActivity {
-    var facts: [Fact] {
+    private func lastUse(beside clients: ClientList) -> Fact {
+        let name = "Last use"
+        if let lastUsedAt { return Fact(fact: name, figure: TimeText(lastUsedAt).ago, meaning: TimeText(lastUsedAt).exact) }
+        // The usage is late by up to a minute.
+        if clients.clients.contains(where: { $0.writtenBytesPerSecond + $0.readBytesPerSecond > 0 }) {
+            return Fact(fact: name, figure: "just now", meaning: "the figures follow within a minute")
+        }
+        guard let client = clients.lastRefused, let refusal = client.refusal else {
+            return Fact(fact: name, figure: "None yet", meaning: "no write, read or commit")
+        }
+        return Fact(
+            fact: name, figure: client.isLoginFailed ? "Login failed" : "Refused",
+            meaning: "\(TimeText(refusal.at.timestamp).ago), and nothing has succeeded yet", isWarning: true)
+    }
+
+    func facts(beside clients: ClientList) -> [Fact] {
         let period = "in \(days.count) days"
         return [
-            Fact(
-                fact: "Last use", figure: lastUsedAt.map { TimeText($0).ago } ?? "None yet",
-                meaning: lastUsedAt.map { TimeText($0).exact } ?? "no write, read or commit"),
+            lastUse(beside: clients),
             Fact(
                 fact: "Written", figure: Wording.decimalBytes(total.written.byteCount),
                 meaning: "\(Wording.count(total.written.recordCount, "record")) \(period)"),

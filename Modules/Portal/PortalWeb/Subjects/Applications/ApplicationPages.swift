@@ -73,6 +73,7 @@ struct ApplicationPages: SubjectPages {
         let role = try await service.tenants.role(of: visit.account, in: team) ?? .viewer
         let periods = PeriodSwitch(
             [.week, .month, .quarter], standard: .week, at: href(visit.path, in: environment), visit.query)
+        async let listed = service.clients.list(of: application, for: visit.account)
         let activity = try await service.applications.activity(of: application, dayCount: periods.chosen.dayCount)
         let added = try await frame.additions(to: .application(application), visit)
         let settings = PageLink("Settings file", href(ApplicationPath.program(of: user), in: environment))
@@ -92,8 +93,10 @@ struct ApplicationPages: SubjectPages {
         ]
         let use: [(any PageContent)?] = added.panels + panels.compactMap(\.self)
         let identities = try await service.identities.identities(of: application)
-        let tiles = Tiles(activity.facts + [await keysFact(of: application, beside: identities)])
-        if added.isManaged { return .page(PageView(head, at: .applications, [trouble, tiles, Stack(use)])) }
+        let seen = try await listed
+        let clients = ClientPages(self).panel(seen, of: ClientFilter(user: user), in: environment, visit)
+        let tiles = Tiles(activity.facts(beside: seen) + [await keysFact(of: application, beside: identities)])
+        if added.isManaged { return .page(PageView(head, at: .applications, [trouble, tiles, clients, Stack(use)])) }
         let logins = await IdentityPages(self).loginOptions(in: environment)
         let actions = actions(
             on: application, with: identities, logins: logins, role: role, csrf: visit.session.csrfToken)
@@ -103,7 +106,7 @@ struct ApplicationPages: SubjectPages {
                 of: identities, of: application, mayAdd: role >= .developer && !logins.identities.isEmpty),
             actions.isEmpty ? nil : Panel("Keys and changes", actions),
         ]
-        return .page(PageView(head, at: .applications, [trouble, tiles, Stack([Stack(use), Stack(care)], as: .two)]))
+        return .page(PageView(head, at: .applications, [trouble, tiles, clients, Stack([Stack(use), Stack(care)], as: .two)]))
     }
 
     private func actions(

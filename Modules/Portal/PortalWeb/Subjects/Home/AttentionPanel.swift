@@ -17,6 +17,7 @@ struct AttentionPanel {
     private let choice: MapChoice
     private var rows: [Attention] = []
     private var isDoctorLooking = false
+    private var areClientsChecked = true
     private var stalledGroups: Set<String> = []
 
     init(_ choice: MapChoice) { self.choice = choice }
@@ -25,8 +26,10 @@ struct AttentionPanel {
         let tones = [Tone.bad, .warning, .sensitive, .neutral].map(\.rawValue)
         let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }.prefix(Self.rowCountMax)
         let calm = Attention(
-            .check, isDoctorLooking ? .neutral : .good, "Nothing waits for you.",
-            cause: isDoctorLooking ? "The doctor is still looking at the cluster." : "")
+            .check, isDoctorLooking || !areClientsChecked ? .neutral : .good, "Nothing waits for you.",
+            cause: isDoctorLooking
+                ? "The doctor is still looking at the cluster."
+                : areClientsChecked ? "" : "Not every broker has been checked for refused clients.")
         var panel = Panel(
             "Needs attention", link: PageLink("All notifications", NoticePath.list),
             [AttentionList(rows.isEmpty ? [calm] : Array(shown))])
@@ -43,6 +46,11 @@ struct AttentionPanel {
                     look.icon, look.tone, notice.type.title(about: notice.about, among: features),
                     cause: notice.pageText, action: PageLink(look.action, PagePath(stored: notice.path))))
         }
+    }
+
+    mutating func add(clients: [Attention], areChecked: Bool) {
+        rows += clients
+        areClientsChecked = areChecked
     }
 
     /// - Parameter findings: Nil while the doctor has not looked at the cluster lately.

@@ -14,6 +14,7 @@ extension HomePages {
     @Sendable func showHome(_ visit: Visit) async throws -> PageAnswer {
         let account = visit.account
         let choice = MapChoice(visit.query)
+        async let troubled = ClientPages(self).attention(visit)
         let overview = try await service.home.overview(for: account)
         let figures = try await service.home.teamFigures(of: account)
         let steps = try await firstSteps(of: account, overview, figures)
@@ -31,8 +32,9 @@ extension HomePages {
             let hasTeam = overview.hasTenant && steps == nil
             parts += [try await tiles(figures, map, over: periods.chosen, hasTeam: hasTeam, visit), card]
         }
-        if showsMap || !notices.isEmpty || !overview.asked.isEmpty {
-            let attention = try await attention(notices, overview, map, choice, visit)
+        let clients = try await troubled
+        if showsMap || !notices.isEmpty || !overview.asked.isEmpty || !clients.rows.isEmpty {
+            let attention = try await attention(notices, clients, overview, map, choice, visit)
             parts.append(Stack([attention, try await activity(notices, map, choice, visit)], as: .two))
         }
         let seconds = map == nil ? Self.buildingSeconds : try service.map.refreshSeconds(in: visit.environment)
@@ -80,9 +82,10 @@ extension HomePages {
     }
 
     private func attention(
-        _ notices: [Notice], _ overview: Overview, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
+        _ notices: [Notice], _ clients: (rows: [Attention], isChecked: Bool), _ overview: Overview, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
     ) async throws -> Panel {
         var rows = AttentionPanel(choice)
+        rows.add(clients: clients.rows, areChecked: clients.isChecked)
         rows.add(notices.filter(\.wantsAttention), features: service.featureRules)
         if visit.account.isPlatformAdmin {
             rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value)

@@ -46,6 +46,7 @@ extension TopicPages {
         async let records = isLive ? latestRecords(of: view, for: account) : nil
         async let schemas = isLive ? SchemaPages(self).schemaPanel(of: view, for: account) : nil
         async let consumers = GroupPages(self).consumersPanel(of: view, for: account)
+        async let clients = isLive ? ClientPages(self).panel(of: topic, visit) : nil
         async let programs = foldedPrograms(for: view, visit)
         let product = try await ProductPages(self).summary(ofProductWith: view, known, visit)
 
@@ -69,7 +70,7 @@ extension TopicPages {
         ]
         parts += [Stack.row(await chart, about), product?.moves]
         parts += [Stack.row(latest?.card, await schemas), Stack.row(product?.quality, try await consumers)]
-        parts += [await storage, Stack.row(await savings, await cost?.panel)]
+        parts += [try await clients, await storage, Stack.row(await savings, await cost?.panel)]
         parts += [try await RegionPages(self).copiesPanel(of: view, for: account), await places, try await programs]
         return topicPage(.overview, of: view, visit, Stack(parts + (product?.additions ?? []) + added.panels))
     }
