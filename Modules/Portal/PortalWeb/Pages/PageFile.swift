@@ -3,8 +3,9 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import Text
 
-/// Style, script and icon.
+/// Style, script, icon and font.
 struct PageFile: Sendable {
     let path: String
     let type: String
@@ -25,6 +26,8 @@ struct PageFile: Sendable {
             PageFile(path: "portal.css", type: "text/css; charset=utf-8", bytes: styles),
             PageFile(path: "portal.js", type: "text/javascript; charset=utf-8", bytes: scripts),
             PageFile(path: "icon.svg", type: "image/svg+xml", bytes: PackageResources.icon_svg),
+            // Browsers keep it for a year, so another font needs another name.
+            PageFile(path: "inter-3.woff2", type: "font/woff2", bytes: Base64.decode(interFont) ?? []),
         ]
     }
 
