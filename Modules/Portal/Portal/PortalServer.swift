@@ -61,6 +61,7 @@ public struct PortalServer: Sendable {
                 registration: settings.registration, provider: settings.identityProvider,
                 passwords: PasswordWorker(logRounds: settings.passwordLogRounds),
                 messenger: messenger, lake: lake, features: Feature.all.map(\.services),
+                searchedPages: Subject.searchedPages(of: Subject.all),
                 settings: settings.process ?? BrokerSettings(), logger: logger)
             let site = PortalSite(
                 service: service, subjects: Subject.all, address: settings.address,

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Settings
-package import Tenancy
 package import Transport
 
 /// The services of a portal feature. Its routes, pages and jobs get them as `service[TheirType.self]`.
 package protocol FeatureServices: Sendable {
-    /// Its pages that people look for by a word that is not in the menu.
-    static var searchedPages: [SearchHit] { get }
     /// Where the search finds its rows. Among equal matches, they come after the core's.
     static var searchSources: [SearchSource.Factory] { get }
 
@@ -31,7 +28,6 @@ package protocol FeatureServices: Sendable {
 }
 
 extension FeatureServices {
-    package static var searchedPages: [SearchHit] { [] }
     package static var searchSources: [SearchSource.Factory] { [] }
 
     package static func check(_ settings: BrokerSettings) throws {}

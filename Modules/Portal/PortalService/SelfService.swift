@@ -79,7 +79,8 @@ package final class SelfService: Sendable {
         store: TenancyStore, environments: [ClusterEnvironment], signInRules: SignInRules,
         registration: AccountRegistration, provider: IdentityProviderSettings? = nil,
         passwords: PasswordWorker, messenger: Messenger, lake lakeAccess: LakeAccess? = nil,
-        features: [any FeatureServices.Type], settings: BrokerSettings = BrokerSettings(), logger: Logger
+        features: [any FeatureServices.Type], searchedPages: @escaping @Sendable (Account) -> [SearchHit] = { _ in [] },
+        settings: BrokerSettings = BrokerSettings(), logger: Logger
     ) throws {
         self.settings = settings
         context = ServiceContext(store: store, environments: environments, messenger: messenger, logger: logger)
@@ -101,8 +102,7 @@ package final class SelfService: Sendable {
         residency = ResidencyService(context: context)
         retirement = RetirementService(context: context)
         search = SearchService(
-            context: context, featurePages: features.flatMap { $0.searchedPages },
-            featureSources: features.flatMap { $0.searchSources })
+            context: context, menuPages: searchedPages, featureSources: features.flatMap { $0.searchSources })
         sinks = SinkService(context: context)
         terms = TermsService(context: context)
         usage = UsageService(

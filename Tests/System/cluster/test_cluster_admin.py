@@ -12,6 +12,7 @@ from kafka import TopicPartition as Place
 
 from harness.cluster_records import produce, stored
 from harness.inspection import told
+from harness.portal.api import Account, Pages
 from harness.protocol import cluster_wire
 from harness.waiting import PATIENCE, until
 
@@ -307,10 +308,17 @@ def test_a_partition_with_fewer_replicas_than_the_others_is_found(cluster, topic
     assert finding["severity"] == "warning" and f"{topic}-1 " in finding["summary"], finding
 
 
+@pytest.mark.long
 def test_a_broker_is_drained_and_forgotten(own_cluster, topic):
-    cluster = own_cluster(brokers=4)
+    cluster = own_cluster(brokers=4, portals=1, settings={"myelin.portal.password.cost": 4})
     cluster.create(topic, 8)
     records = produce(cluster, topic, 800)
+    address, page = cluster.node("portal", 1)["portal"], "/cluster/reassignments"
+    operator = Pages(address, Account(address, "root@example.com"))
+    until(lambda: "Broker 4, with" in operator.text(page), "the portal has seen the brokers")
+    operator.submit(page, "/cluster/drain", broker="3")
+    until(lambda: "Drain of broker 3" in operator.text(page), "the page shows the drain")
+    operator.submit(page, "/cluster/drain", broker="3", undo="on")
     cluster.myelin("cluster", "drain", "4", "--yes")
     assert all(4 not in one.replicas for one in cluster.partitions(topic).values())
     cluster.stop("broker", 4)

@@ -270,7 +270,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         shows("8-idle", "inventory.nightly-file .*Topic inventory 3[56] days")
 
         until(lambda: answered(demo.administrator.get("topics/tills.sales-rejected/records"))["items"], "the old till has sent a dead letter")
-        browser.open_tab("Governance", "Privacy")
+        browser.find_page("privacy")
         browser.click("=Create request")
         browser.choose("#kind", "erase")
         browser.fill("#subjects", "card-0042")

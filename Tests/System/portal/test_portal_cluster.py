@@ -39,6 +39,12 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
     # The first two brokers can create an internal topic before the third has joined.
     for topic in ("__audit", "__usage", "_portal", "_portal_usage"):
         cluster.until_in_sync(topic)
+    token = re.findall(r'name="csrf" value="(\w+)"', stranger.text("/account"))[0]
+    assert stranger.session.post(f"{address}/cluster/drain", data={"csrf": token, "broker": "3"}).status_code == 403
+    token = re.findall(r'name="csrf" value="(\w+)"', operator.text("/account"))[0]
+    for broker, refusal in (("3", "Add a broker first"), ("9", "no broker of the cluster")):
+        assert refusal in operator.session.post(f"{address}/cluster/drain", data={"csrf": token, "broker": broker}).text
+
     cluster.stop("broker", 3)
     until(lambda: "Broker 3 Down" in operator.words("/cluster") and "Broker 3 is fenced" in operator.words("/cluster"))
     assert "2 of 3 up" in operator.words("/cluster")

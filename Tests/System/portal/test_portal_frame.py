@@ -177,18 +177,46 @@ def test_the_menu_and_its_tabs_show_what_the_viewer_may_open(company: Company) -
     assert list(links(member.text("/"), "Main")) == [section for section in sections if section != "Cluster"]
     assert re.search('Governance <span class="count" aria-label="[1-9] waiting"', member.text("/"))
 
-    assert list(links(member.text("/teams"), "Sections")) == ["Requests", "Teams", "Access reviews"]
+    assert list(links(member.text("/teams"), "Sections")) == ["Teams", "Requests"]
     assert list(links(member.text("/costs"), "Sections")) == ["Costs", "Adoption", "Use cases"]
     governance = links(administrator.text("/requests"), "Sections")
-    assert list(governance) == [
-        "Requests", "Teams", "Access reviews", "Privacy", "Quotas", "Accounts", "Directory", "Policies", "ACLs", "Audit log"]
-    for tab, path in [*governance.items(), ("Privacy", "/erasures")]:
+    assert list(governance) == ["Teams", "Requests", "Quotas", "Accounts", "Policies", "ACLs", "Audit log"]
+    assert links(member.text("/"), "Main")["Governance"] == "/requests"
+    assert links(Pages(address, company.parcels.account).text("/"), "Main")["Governance"] == "/teams"
+    assert 'aria-current="page">Privacy<' in administrator.text("/erasures")
+    for tab, path in governance.items():
         text = administrator.text(path)
         assert links(text, "Sections") == governance and f'aria-current="page">{tab}<' in text, path
 
     # A page below a tab has breadcrumbs in place of the tabs.
     quota = administrator.text(f"/admin/teams/{company.shop.name}/quota")
     assert links(quota, "Breadcrumbs") == {"Quotas": "/admin/teams"} and not links(quota, "Sections")
+
+
+def unused(pages: Pages) -> dict[str, str]:
+    """The addresses of the pages that the menu leaves out, by their labels."""
+    panel = pages.text("/help").partition("More features")[2].partition("</table>")[0]
+    return {label: address for address, label in re.findall(r'<a [^>]*href="([^"]*)"[^>]*>([^<]*)', panel)}
+
+
+def test_an_unused_page_is_in_the_search_and_joins_the_menu_with_its_first_use(company: Company) -> None:
+    account = company.portal.administrator
+    administrator, member = Pages(company.portal.address, account), Pages(company.portal.address, company.shop.account)
+    assert list(unused(member)) == ["Derived topics", "Subscriptions", "Access reviews"]
+    assert {"Privacy", "Directory", "Cost centres", "Reassignments", "Cluster links"} <= unused(administrator).keys()
+    for label, path in unused(administrator).items():
+        assert f'aria-current="page">{label}<' in administrator.text(path)
+        assert path in [hit["path"] for hit in answered(account.get("search", params={"q": label, "kind": "page"}))["items"]]
+    assert not answered(company.shop.account.get("search", params={"q": "cost centres", "kind": "page"}))["items"]
+
+    assert "Cost centres" not in links(administrator.text("/costs"), "Sections")
+    answered(account.call("PUT", "cost-centres/200", {"name": "Supply chain"}))
+    assert "Cost centres" in links(administrator.text("/costs"), "Sections")
+
+
+def test_pages_are_drawn_in_the_font_that_the_portal_serves(company: Company, browser: Browser) -> None:
+    browser.open(company.portal.address + "/help")
+    assert browser.run("document.fonts.ready.then(fonts => [...fonts].map(font => [font.family, font.status]))") == [["Inter", "loaded"]]
 
 
 def test_the_slash_key_leads_to_the_search_also_in_a_closed_menu(company: Company, browser: Browser) -> None:

@@ -144,7 +144,7 @@ def test_a_review_from_start_to_report_in_a_browser(portal: Portal, browser: Vis
     assert shop.account.call("PUT", f"tenants/{shop.name}/members/<i>left@example.com", {"role": "viewer"}).ok
 
     browser.sign_in(portal.administrator)
-    browser.open_tab("Governance", "Access reviews")
+    browser.find_page("access reviews")
     browser.click("=Start review")
     browser.examine("review-start")
     browser.click("form.sheet button")

@@ -286,7 +286,7 @@ def test_the_pages_take_it_from_the_form_past_a_poison_record(shop: Shop, hooks:
     topic, receiver = shop.topic("orders"), Receiver(hooks, refusing("poison"))
     shop.write(topic, ["poison", 1])
     browser.sign_in(shop.account)
-    browser.open_tab("Applications", "Subscriptions")
+    browser.find_page("subscriptions")
     browser.click("=Create subscription")
     for field, text in (("name", "out"), ("topic", topic), ("url", receiver.url), ("from", "earliest")):
         browser.fill(f"main [name={field}]", text)

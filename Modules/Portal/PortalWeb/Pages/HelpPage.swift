@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Hummingbird
+internal import Tenancy
 
 extension PagePath {
     package static let help = PagePath("help")
@@ -15,10 +16,11 @@ extension PortalPages {
     var helpPage: PageRoute {
         .open(.get, .help) { request, context in
             let session = try await frame.identity.signedIn(request)
+            let unused = if let session { try await frame.viewer(session.account).unused } else { [Place]() }
             let page = PageView(
                 PageHead(heading: "Help", mainAction: PageLink("Documentation", .manual, icon: .docs)), at: .help,
                 [
-                    Stack([errands, Self.terms], as: .columns),
+                    Stack([errands, Self.terms], as: .columns), Self.panel(of: unused),
                     Panel(
                         "CLI and API",
                         text:
@@ -51,6 +53,13 @@ extension PortalPages {
         ]
         let rows = (first + frame.subjects.flatMap(\.errands) + later).map { [TableView.Cell($0, note: $1, href: $2)] }
         return Panel(title: "Common tasks", table: TableView(["Task"], rows: rows))
+    }
+
+    private static func panel(of unused: [Place]) -> Panel? {
+        let rows = unused.map { [TableView.Cell($0.link?.label ?? "", note: $0.hit?.text, href: $0.link?.href)] }
+        return TableView(["Page"], rows: rows).map {
+            Panel(title: "More features", text: "Each joins the menu once somebody has used it.", table: $0)
+        }
     }
 
     private static var terms: Panel {

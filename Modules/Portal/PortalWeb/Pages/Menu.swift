@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Tenancy
+
 /// A place that a subject adds to the menu, beside one of the core's.
 package struct MenuEntry: Sendable {
     fileprivate let place: Place
@@ -22,6 +24,11 @@ struct Menu: Sendable {
     struct Viewer: Sendable {
         var isAdministrator = false
         var handlesPrivacy = false
+        var seesAllCosts = false
+        /// The places that the viewer may open, and that the company has not used.
+        var unused: [Place] = []
+        /// The count of requests to decide.
+        var waiting = 0
     }
 
     private struct Section: Sendable {
@@ -33,7 +40,10 @@ struct Menu: Sendable {
             (self.label, self.icon, self.places) = (label, icon, places)
         }
 
-        func links(for viewer: Viewer) -> [PageLink] { places.filter { $0.isShown(to: viewer) }.compactMap(\.link) }
+        /// An unused place has a tab while the viewer is on it.
+        func links(at current: Place, for viewer: Viewer) -> [PageLink] {
+            places.filter { $0.isOpen(to: viewer) && ($0 == current || !viewer.unused.contains($0)) }.compactMap(\.link)
+        }
     }
 
     /// The last group stands at the foot of the menu.
@@ -52,8 +62,8 @@ struct Menu: Sendable {
         [
             Section(
                 "Governance", .governance,
-                [.requests, .teams, .privacy, .quotas, .accounts, .policies, .accessRules, .audit]),
-            Section("Insights", .insights, [.costs, .prices, .costCentres]),
+                [.teams, .requests, .privacy, .quotas, .accounts, .policies, .accessRules, .audit]),
+            Section("Insights", .insights, [.costs, .prices, .costCentres, .trialBalance]),
         ],
         [
             Section("Community", .community, [.patterns]),
@@ -68,17 +78,18 @@ struct Menu: Sendable {
     /// Includes the account's place, which the layout shows below the menu.
     var places: [Place] { groups.joined().flatMap(\.places) + [.account] }
 
-    /// Each entry leads to the first tab that the viewer may open. A section without such a tab is left out.
-    ///
-    /// - Parameter waiting: The count of requests to decide.
-    func entries(at current: Place, waiting: Int, for viewer: Viewer) -> [Layout.Group] {
+    /// Each entry leads to the first of its tabs, or to the requests that wait. A section without a tab is left out.
+    func entries(at current: Place, for viewer: Viewer) -> [Layout.Group] {
         groups.map { sections in
             let entries = sections.compactMap { section -> Layout.Entry? in
-                guard let first = section.links(for: viewer).first else { return nil }
+                guard let first = section.links(at: current, for: viewer).first else { return nil }
+                let isWaiting = section.places.contains(.requests) && viewer.waiting > 0
+                // The entry must not bear the name of a tab that is left out.
+                let lacksNamesake = viewer.unused.contains { $0.link?.label == section.label }
                 return Layout.Entry(
-                    label: section.label, icon: section.icon, href: first.href,
-                    isCurrent: section.places.contains(current),
-                    waiting: section.places.contains(.requests) && waiting > 0 ? waiting : nil)
+                    label: lacksNamesake ? first.label : section.label, icon: section.icon,
+                    href: isWaiting ? RequestPath.list : first.href, isCurrent: section.places.contains(current),
+                    waiting: isWaiting ? viewer.waiting : nil)
             }
             return Layout.Group(entries: entries)
         }
@@ -87,7 +98,7 @@ struct Menu: Sendable {
     /// Gives the first page of a place the name and the tabs of its section. The page's own tabs move below them.
     func addSection(of place: Place, to head: inout PageHead, in environment: String?, for viewer: Viewer) {
         guard let section = groups.joined().first(where: { $0.places.contains(place) }) else { return }
-        let links = section.links(for: viewer)
+        let links = section.links(at: place, for: viewer)
         guard links.count > 1 else { return }
         let tabs = links.map {
             PageLink($0.label, $0.href.with("environment", environment), isCurrent: $0.href == place.link?.href)
@@ -110,5 +121,21 @@ struct Menu: Sendable {
             }
         }
         preconditionFailure("the neighbour of \(entry.place) is not in the menu")
+    }
+}
+
+extension Menu.Viewer {
+    init(_ account: Account) {
+        self.init(
+            isAdministrator: account.isPlatformAdmin, handlesPrivacy: account.handlesPrivacy,
+            seesAllCosts: account.seesAllCosts)
+    }
+}
+
+extension Subject {
+    /// The places of the menu that the search finds for an account, whether they are in use or not.
+    package static func searchedPages(of subjects: [Subject]) -> @Sendable (Account) -> [SearchHit] {
+        let places = Menu(of: subjects).places
+        return { account in places.filter { $0.isOpen(to: Menu.Viewer(account)) }.compactMap(\.hit) }
     }
 }

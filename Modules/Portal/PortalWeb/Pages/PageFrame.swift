@@ -39,9 +39,29 @@ package final class PageFrame: Sendable {
         Layout(assetVersion: assetVersion, title: trouble.heading, content: trouble.html).html
     }
 
+    /// What the menu shows to the account. It costs one read of the rows.
+    func viewer(_ account: Account) async throws -> Menu.Viewer {
+        var viewer = Menu.Viewer(account)
+        let places = menu.places.filter { !$0.signs.isEmpty && $0.isOpen(to: viewer) }
+        let kinds = places.flatMap(\.signs).compactMap { if case .row(let type) = $0 { type.kind } else { nil } }
+        let found = try await service.home.menuFacts(of: account, kinds: Set(kinds))
+        viewer.waiting = found.waitingCount
+        viewer.unused = places.filter { place in
+            !place.signs.contains { sign in
+                switch sign {
+                case .row(let type): found.storedKinds.contains(type.kind)
+                case .fact(let holds): holds(service, account)
+                }
+            }
+        }
+        return viewer
+    }
+
     /// A whole page.
+    ///
+    /// - Parameter known: The session's viewer, if the caller has it already.
     func response(
-        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok
+        _ page: PageView, for session: Session?, as known: Menu.Viewer? = nil, status: HTTPTypes.HTTPResponse.Status = .ok
     ) async throws -> Response {
         var layout = Layout(
             assetVersion: assetVersion, title: page.tab.map { "\($0) · \(page.title)" } ?? page.title,
@@ -52,7 +72,7 @@ package final class PageFrame: Sendable {
         layout.outages = service.platform.health.compactMap(\.warning)
         (layout.notice, layout.setback) = (page.notice?.text, page.setback)
         if let session {
-            let waiting = try await service.home.overview(for: session.account).toDecide.count
+            let viewer = if let known { known } else { try await viewer(session.account) }
             layout.person = session.account.name
             layout.initials = String(session.account.name.split(separator: " ").prefix(2).compactMap(\.first))
             layout.people = session.demoPeople.map {
@@ -61,17 +81,11 @@ package final class PageFrame: Sendable {
             layout.isAccount = page.place == .account
             layout.clustersHref = session.account.isPlatformAdmin ? Place.cluster.link?.href : nil
             layout.search = page.search
-            layout.waitingInAll = waiting > 0 ? waiting : nil
-            layout.menu = menu.entries(at: page.place, waiting: waiting, for: Menu.Viewer(session.account))
+            layout.waitingInAll = viewer.waiting > 0 ? viewer.waiting : nil
+            layout.menu = menu.entries(at: page.place, for: viewer)
         }
         return Response(
             status: status, headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
             body: ResponseBody(byteBuffer: ByteBuffer(string: layout.html)))
-    }
-}
-
-extension Menu.Viewer {
-    init(_ account: Account) {
-        self.init(isAdministrator: account.isPlatformAdmin, handlesPrivacy: account.handlesPrivacy)
     }
 }

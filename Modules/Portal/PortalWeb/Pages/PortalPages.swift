@@ -29,15 +29,15 @@ struct PortalPages: Sendable {
     func response(
         _ page: PageView, to visit: Visit, status: HTTPTypes.HTTPResponse.Status = .ok
     ) async throws -> Response {
+        let viewer = try await frame.viewer(visit.account)
         var page = page
         if var head = page.head {
             head.crumbs = siteMap.crumbs(to: page, at: visit.path, in: visit.environment)
             if page.isFirstOfItsPlace(at: visit.path) {
-                frame.menu.addSection(
-                    of: page.place, to: &head, in: visit.environment, for: Menu.Viewer(visit.account))
+                frame.menu.addSection(of: page.place, to: &head, in: visit.environment, for: viewer)
             }
             page.head = head
         }
-        return try await frame.response(page, for: visit.session, status: status)
+        return try await frame.response(page, for: visit.session, as: viewer, status: status)
     }
 }

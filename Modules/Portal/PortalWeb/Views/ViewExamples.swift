@@ -13,7 +13,7 @@ extension Layout {
                 clustersHref: PlatformPath.admin, notice: "Saved.",
                 setback: Setback(cause: "The name is too long.", culprit: "name"), person: "Ann Lee",
                 initials: "AL", people: PersonChoice.examples[0].html, isAccount: true, search: "orders",
-                menu: menu.entries(at: .topics, waiting: 2, for: Menu.Viewer(isAdministrator: true)), waitingInAll: 2),
+                menu: menu.entries(at: .topics, for: Menu.Viewer(isAdministrator: true, waiting: 2)), waitingInAll: 2),
             Layout(
                 assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>", isEdgeToEdge: true,
                 banner: "This is a test system."),

@@ -138,6 +138,12 @@ class Browser:
         self.click(f"={section}")
         self.click(f"={tab}")
 
+    def find_page(self, words: str) -> None:
+        """Goes through the search to its first result, as to a page that the menu leaves out."""
+        self.fill("header [name=q]", words)
+        self.press("Enter", loads=True)
+        self.click(".posts a")
+
     def press(self, key, loads=False):
         self.loaded = False
         text = {"Enter": "\r", "Space": " ", "/": "/"}.get(key)

@@ -14,6 +14,12 @@ package struct ClusterService: SubjectService {
 
     package let context: ServiceContext
 
+    /// Both are about any environment, and come from memory. Only the menu asks.
+    package var hasSeveralBrokers: Bool { environments.contains { $0.health.info.brokers.count > 1 } }
+    package var hasLinks: Bool {
+        environments.map(\.regions.memory.sighting).contains { !$0.links.isEmpty || !$0.copies.isEmpty }
+    }
+
     /// The nodes as the portal last saw them, and the doctor's findings.
     package func describe(_ name: String?, within deadline: Deadline? = nil, for account: Account) async throws
         -> ClusterView
@@ -86,6 +92,23 @@ package struct ClusterService: SubjectService {
     package func links(in name: String?, for account: Account) throws -> ClusterLinks {
         ClusterLinks(try environment(name, for: account).regions.memory.sighting) { id in
             environments.first { $0.health.info.clusterID == id }?.name
+        }
+    }
+
+    /// Answers from memory, without asking the cluster.
+    package func drainingBrokers(in name: String?, for account: Account) throws -> [Int] {
+        try environment(name, for: account).health.info.brokers.filter(\.isDraining).map { Int($0.nodeID.rawValue) }
+    }
+
+    /// Starts or ends a drain. The controllers carry it on by themselves.
+    package func drain(broker: String, undo: Bool, in name: String?, by account: Account) async throws {
+        let environment = try environment(name, for: account)
+        guard let id = environment.health.info.brokers.first(where: { "\($0.nodeID.rawValue)" == broker })?.nodeID
+        else { throw TenancyRefusal.invalid(field: "broker", "is no broker of the cluster", validValue: "") }
+        do {
+            _ = try await environment.ask(within: .call) { try await $0.drainBroker(id, undo: undo) }
+        } catch let error as RPCError where !error.isRetryable && error.code != .deadlineExceeded {
+            throw TenancyRefusal.conflict(.wrongState, "\(error.message). \(error.remedy)")
         }
     }
 

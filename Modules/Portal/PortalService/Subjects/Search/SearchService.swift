@@ -6,7 +6,7 @@ package import Tenancy
 /// One search over all that an account may see.
 package struct SearchService: SubjectService {
     package let context: ServiceContext
-    let featurePages: [SearchHit]
+    let menuPages: @Sendable (Account) -> [SearchHit]
     let featureSources: [SearchSource.Factory]
 
     /// Nobody reads further; a person adds a word instead.
@@ -26,7 +26,7 @@ package struct SearchService: SubjectService {
         let environments = environments.map(\.name)
         return try await store.read { rows in
             let sources =
-                try [.pages(TopicSearch(text), after: featurePages, for: account)]
+                try [.pages(TopicSearch(text), after: menuPages(account))]
                 + rows.searchSources(text, in: environments, mergesProducts: mergesProducts, for: account)
                 + featureSources.map { try $0(text, account, rows) }
             let hits = try sources.filter { $0.kind == kind ?? $0.kind }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Text
@@ -71,7 +72,41 @@ extension ClusterPages {
         let live = Refreshing(
             id: "reassignments", from: visit.address,
             Stack([ReassignmentProgress.panel(reassignment), moves.isEmpty ? nil : list]))
-        return try await page(at: .reassignments, visit, [live, try waysToMove(visit)])
+        return try await page(at: .reassignments, visit, [live] + drainForms(visit) + [waysToMove(visit)])
+    }
+
+    @Sendable func drain(_ visit: Visit) async throws -> PageAnswer {
+        try await service.clusters.drain(
+            broker: visit.values["broker"], undo: visit.values.filled("undo") != nil, in: visit.environment,
+            by: visit.account)
+        return .seeOther(ClusterPath.reassignments.inEnvironment(of: visit), .saved)
+    }
+
+    private func drainForms(_ visit: Visit) throws -> [(any PageContent)?] {
+        let brokers = try service.clusters.brokers(in: visit.environment, for: visit.account)
+        guard brokers.count > 1 else { return [] }
+        let (csrf, action) = (visit.session.csrfToken, ClusterPath.drain.inEnvironment(of: visit))
+        let drained = try service.clusters.drainingBrokers(in: visit.environment, for: visit.account)
+        let endings = brokers.filter { drained.contains($0.id) }.map { broker in
+            let state =
+                broker.replicaCount > 0
+                ? "It still has \(Wording.count(broker.replicaCount, "replica"))."
+                : "It stores nothing, so you can stop it and unregister it, as the runbook shows."
+            let ending = PostButton(
+                csrf: csrf, label: "End the drain", href: action.with("broker", broker.id).with("undo", "on"),
+                subject: "of broker \(broker.id)")
+            return Panel("Drain of broker \(broker.id)", text: state, [ending])
+        }
+        let options = brokers.filter { !drained.contains($0.id) }.map {
+            ("\($0.id)", "Broker \($0.id), with \(Wording.count($0.replicaCount, "replica"))")
+        }
+        let form = FormView(
+            heading: "Drain a broker",
+            intro: "The other brokers take over its replicas, a few at a time, and clients keep running.",
+            action: action, csrf: csrf,
+            groups: [.init(fields: [.choice("broker", "Broker", "", [("", "Choose a broker")] + options)])],
+            submit: "Start the drain", isPart: true)
+        return endings + [form]
     }
 
     private func waysToMove(_ visit: Visit) throws -> Panel {
@@ -83,7 +118,6 @@ extension ClusterPages {
         }
         let ways = [
             ("Balance the brokers", "myelin cluster balance --apply --dry-run"),
-            ("Drain a broker", "myelin cluster drain \(last) --dry-run"),
             ("Move a topic", "myelin partition move TOPIC --from \(brokers[0]) --to \(last) --dry-run"),
             ("Restore preferred leaders", "myelin partition elect-leader --all --dry-run"),
             ("Cancel all moves", "myelin partition cancel --all --dry-run"),

@@ -16,6 +16,7 @@ struct ClusterPages: SubjectPages {
             .get(PlatformPath.admin) { .seeOther(ClusterPath.overview.inEnvironment(of: $0)) },
             .get(ClusterPath.partitions, showPartitions),
             .get(ClusterPath.reassignments, showReassignments),
+            .post(ClusterPath.drain, drain),
             .get(ClusterPath.links, showLinks),
             .get(ClusterPath.settings, showSettings),
         ]

@@ -18,8 +18,14 @@ enum ClusterSubject {
 
 extension PageView.Place {
     static let partitions = Self("Partitions", ClusterPath.partitions, for: .administrators)
-    static let reassignments = Self("Reassignments", ClusterPath.reassignments, for: .administrators)
-    static let clusterLinks = Self("Cluster links", ClusterPath.links, for: .administrators)
+    static let reassignments = Self(
+        "Reassignments", ClusterPath.reassignments, for: .administrators,
+        once: [.fact { service, _ in service.clusters.hasSeveralBrokers }],
+        foundAs: "Reassignments (drain, balance)", "Move replicas between brokers, and watch the progress.")
+    static let clusterLinks = Self(
+        "Cluster links", ClusterPath.links, for: .administrators,
+        once: [.fact { service, _ in service.clusters.hasLinks }],
+        foundAs: "Cluster links (mirrors, disaster recovery)", "Watch what other clusters mirror, and its lag.")
     static let clusterSettings = Self("Settings", ClusterPath.settings, for: .administrators)
 }
 
@@ -27,6 +33,7 @@ enum ClusterPath {
     static let overview = PagePath("cluster")
     static let partitions = PagePath("cluster", "partitions")
     static let reassignments = PagePath("cluster", "reassignments")
+    static let drain = PagePath("cluster", "drain")
     static let links = PagePath("cluster", "links")
     static let settings = PagePath("cluster", "settings")
 

@@ -15,11 +15,14 @@ extension LedgerPages {
         var outlook = month == .current ? try await service.ledger.outlook(for: visit.account) : nil
         outlook?.catchUp(with: monthly.value)
         let costs = AllCosts(monthly, outlook, try await service.tenants.costCentres())
-        var head = try await head(of: UsagePath.costs, in: month)
+        var head = try await head(of: .costs, in: month)
         let related =
             visit.account.isPlatformAdmin
             ? PageLink("Idle resources", RetirementPath.idle) : PageLink("Prices", LedgerPath.prices)
         head.buttons = [related] + Self.downloads("statements/\(month)")
+        if visit.account.isPlatformAdmin, monthly.tariff.prices.isDefault {
+            head.buttons.insert(PageLink("Set prices", LedgerPath.priceBook), at: 0)
+        }
         let details: [(any PageContent)?] =
             monthly.value.isEmpty
             ? [EmptyState(.insights, "No team has used anything in this month", text: UsagePages.whoPays)]
@@ -38,27 +41,17 @@ extension LedgerPages {
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
             table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Total"] + sums.map(money)))
         let warnings = monthly.warnings.map { Callout($0, .warning) }
-        let head = try await head(of: LedgerPath.trialBalance, in: monthly.tariff.month)
-        return .page(PageView(head, at: .costs, warnings + [panel, Callout(monthly.explanation)]))
+        let head = try await head(of: .trialBalance, in: monthly.tariff.month)
+        return .page(PageView(head, at: .trialBalance, warnings + [panel, Callout(monthly.explanation)]))
     }
 
-    private func head(of tab: PagePath, in month: Month) async throws -> PageHead {
+    private func head(of place: Place, in month: Month) async throws -> PageHead {
+        let link = place.link ?? PageLink("Costs", UsagePath.costs)
         let first = try await service.ledger.priceBook().books.firstMonth
         let months = (-1...1).map { month.advanced(by: $0) }
             .filter { $0 == month || first <= $0 && $0 <= .current }
-            .map { PageLink(Words.month($0), tab.with("month", $0), isCurrent: $0 == month) }
-        return PageHead(heading: "Costs", choice: Switch("Month", months), tabs: Self.tabs(at: tab, in: month))
-    }
-
-    private static func tabs(at current: PagePath, in month: Month) -> [PageLink] {
-        let other = month == .current ? nil : month
-        return [
-            PageLink(
-                "Teams and cost centres", UsagePath.costs.with("month", other), isCurrent: current == UsagePath.costs),
-            PageLink(
-                "Trial balance", LedgerPath.trialBalance.with("month", other),
-                isCurrent: current == LedgerPath.trialBalance),
-        ]
+            .map { PageLink(Words.month($0), link.href.with("month", $0), isCurrent: $0 == month) }
+        return PageHead(heading: link.label, choice: Switch("Month", months))
     }
 }
 

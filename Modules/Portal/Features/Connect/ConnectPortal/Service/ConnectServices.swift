@@ -6,12 +6,6 @@ internal import Settings
 internal import Tenancy
 
 struct ConnectServices: FeatureServices {
-    static let searchedPages = [
-        SearchHit(
-            .page, "connectors", title: "Connectors (Kafka Connect: CDC, sources, sinks)",
-            text: "Capture PostgreSQL’s tables with Debezium, or deliver topics to a database.")
-    ]
-
     let connectors: ConnectorService
     let captures: CaptureService
 

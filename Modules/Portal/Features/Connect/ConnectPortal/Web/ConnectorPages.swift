@@ -82,18 +82,35 @@ struct ConnectorPages: SubjectPages {
         let page = try await service.connectors.teams(
             matching: word, in: visit.environment, from: query.start, atMost: query.count, for: visit.account)
         if page.items.count == 1, word.isEmpty, query.start == 0 { return list(of: page.items[0], visit) }
+        // An administrator's list begins with the teams that have a worker.
+        let hasWorkers = page.items.contains { $0.worker != nil }
         let rows: [[TableView.Cell]] = page.items.map { team in
+            let name = TableView.Cell(team.tenant, href: href(of: team))
+            guard let worker = team.worker else {
+                let form = href(ConnectorPath.worker(of: team.tenant), in: team.environment)
+                let offer: TableView.Cell =
+                    visit.account.isPlatformAdmin ? .init("Register a worker", href: form) : .init("none")
+                return [name, offer] + (hasWorkers ? [.init("–"), .init("–")] : [])
+            }
             let troubled = team.entries.count { $0.tone == .bad }
             return [
-                .init(team.tenant, href: href(of: team)),
-                team.worker.map { .init("", tags: [$0.state.tag]) } ?? .init("none"),
-                .init("\(team.entries.count)"), .init("\(troubled)", isWarning: troubled > 0),
+                name, .init("", tags: [worker.state.tag]), .init("\(team.entries.count)"),
+                .init("\(troubled)", isWarning: troubled > 0),
             ]
         }
+        let figures: [TableView.Column] = hasWorkers ? [.figure("Connectors"), .figure("Failing")] : []
         var list = ListView(
-            query, columns: [.text("Team"), .text("Worker"), .figure("Connectors"), .figure("Failing")], rows: rows,
-            hasMore: page.next != nil, filters: [.text("search", "Team", visit.values)],
-            empty: "No team matches.")
+            query, columns: [.text("Team"), .text("Worker")] + figures, rows: rows, hasMore: page.next != nil,
+            filters: [.text("search", "Team", visit.values)], empty: "No team matches.")
+        if !hasWorkers, !rows.isEmpty, word.isEmpty, query.start == 0 {
+            let step =
+                visit.account.isPlatformAdmin
+                ? "Deploy one as the guide shows, or register one that a team runs."
+                : "Ask a platform administrator for one."
+            let invitation = EmptyState(
+                .connector, "Connectors need a worker", text: "\(Self.intro) \(step)", action: Self.guide)
+            return .page(PageView(head("Connectors", visit), at: .connectors, [invitation, list]))
+        }
         if word.isEmpty {
             list.emptyState = EmptyState(
                 .connector, "Connectors belong to a team", text: Self.intro,

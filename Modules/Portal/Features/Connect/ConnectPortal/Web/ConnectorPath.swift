@@ -23,7 +23,10 @@ enum ConnectorPath {
 }
 
 extension PageView.Place {
-    static let connectors = Self("Connectors", ConnectorPath.teams)
+    static let connectors = Self(
+        "Connectors", ConnectorPath.teams,
+        foundAs: "Connectors (Kafka Connect: CDC, sources, sinks)",
+        "Capture PostgreSQL’s tables with Debezium, or deliver topics to a database.")
 }
 
 extension PageNotice {

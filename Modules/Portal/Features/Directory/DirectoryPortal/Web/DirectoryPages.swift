@@ -7,7 +7,10 @@ internal import Tenancy
 internal import Transport
 
 extension PageView.Place {
-    static let directory = Self("Directory", DirectoryPages.path, for: .administrators)
+    static let directory = Self(
+        "Directory", DirectoryPages.path, for: .administrators,
+        once: [.fact { service, _ in service.directory.tokenFile != nil }, .row(DirectoryUser.self)],
+        foundAs: "Directory (SCIM)", "Let your identity provider create and disable accounts.")
 }
 
 /// Shows the platform's administrators what SCIM has provisioned.

@@ -18,7 +18,10 @@ enum ReviewsSubject {
 }
 
 extension PageView.Place {
-    static let reviews = Self("Access reviews", ReviewPath.latest)
+    static let reviews = Self(
+        "Access reviews", ReviewPath.latest,
+        once: [.row(AccessReview.self)], foundAs: "Access reviews (recertification)",
+        "Have each team keep or revoke its grants, members and keys, for an audit.")
 }
 
 extension PageNotice {

@@ -4,12 +4,6 @@ internal import PortalService
 internal import Tenancy
 
 struct SubscriptionServices: FeatureServices {
-    static let searchedPages = [
-        SearchHit(
-            .page, "subscriptions", title: "Subscriptions (records to a webhook, HTTP sink)",
-            text: "Post the records of a topic to a URL.")
-    ]
-
     let subscriptions: SubscriptionService
 
     init(core: SelfService) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalWeb
+internal import SubscriptionsModel
 
 enum SubscriptionPath {
     static let list = PagePath("subscriptions")
@@ -14,5 +15,8 @@ enum SubscriptionPath {
 }
 
 extension PageView.Place {
-    static let subscriptions = Self("Subscriptions", SubscriptionPath.list)
+    static let subscriptions = Self(
+        "Subscriptions", SubscriptionPath.list,
+        once: [.row(Subscription.self)], foundAs: "Subscriptions (records to a webhook, HTTP sink)",
+        "Post the records of a topic to a URL.")
 }

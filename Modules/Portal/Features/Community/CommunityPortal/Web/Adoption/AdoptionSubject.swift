@@ -3,6 +3,7 @@
 internal import CommunityModel
 internal import PortalService
 internal import PortalWeb
+internal import Tenancy
 
 /// How far the organisation and each team have come.
 enum AdoptionSubject {
@@ -16,7 +17,10 @@ enum AdoptionSubject {
 }
 
 extension PageView.Place {
-    static let adoption = Self("Adoption", AdoptionPath.page)
+    static let adoption = Self(
+        "Adoption", AdoptionPath.page,
+        once: [.row(Goal.self), .row(UseCase.self)], foundAs: "Adoption (goals)",
+        "See how widely the company uses streaming, and which teams build on each other.")
 }
 
 enum AdoptionPath {

@@ -21,7 +21,10 @@ enum CommunitySubject {
 }
 
 extension PageView.Place {
-    static let community = Self("Community", CommunityPath.page)
+    static let community = Self(
+        "Community", CommunityPath.page,
+        once: [.row(Post.self)], foundAs: "Community (forum)",
+        "Ask other teams, or announce something to them.")
 }
 
 extension PageNotice {

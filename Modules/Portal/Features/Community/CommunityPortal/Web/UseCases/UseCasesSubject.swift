@@ -3,6 +3,7 @@
 internal import CommunityModel
 internal import PortalAPI
 internal import PortalWeb
+internal import Tenancy
 
 /// The business reasons for streaming, with hoped value and observed cost.
 enum UseCasesSubject {
@@ -18,7 +19,10 @@ enum UseCasesSubject {
 }
 
 extension PageView.Place {
-    static let useCases = Self("Use cases", UseCasePath.list)
+    static let useCases = Self(
+        "Use cases", UseCasePath.list,
+        once: [.row(UseCase.self)], foundAs: "Use cases (business value)",
+        "Compare what a use of data is worth with what it costs.")
 }
 
 extension UseCasePath {
