@@ -25,12 +25,9 @@ extension Admin.OffsetTarget {
     private static let offsetPrefix = "offset:"
 
     /// Reads the targets that are not times: `earliest`, `latest`, `current`, `1200`, `offset:1200`, `+1` and `-10`.
-    ///
-    /// A plain number of 13 digits is not among them, because it counts milliseconds since 1970.
     package init?(position text: String) {
         self.init()
         let word = text.lowercased()
-        guard word.count != 13 || !word.allSatisfy(\.isNumber) else { return nil }
         switch word {
         case "earliest", "beginning": kind = .earliest
         case "latest", "end": kind = .latest

@@ -135,8 +135,8 @@ def test_a_trim_prints_its_time_and_keeps_six_months(shop: Shop) -> None:
 def test_an_epoch_time_in_another_unit_deletes_and_skips_nothing(shop: Shop) -> None:
     for text in ("@1772366400000000", "@1772366400000000000", f"{NOW.year + 2}-03-01"):
         assert "is in the future" in refusal(shop.tool("topic", "trim", "shop.orders", "--before", text, "--yes"))
-    for text in ("@1772366400", "1772366400000"):
-        assert "'@1772366400000' or" in refusal(shop.tool("group", "reset-offsets", "shop.billing", "--to", text, "--yes"))
+    for text, meant in (("@1772366400", "@1772366400000"), ("1772366400000", "2026-03-01T12:00:00Z"), ("20260301", "2026-03-01T00:00:00Z")):
+        assert f"'{meant}' or" in refusal(shop.tool("group", "reset-offsets", "shop.billing", "--to", text, "--yes"))
 
 
 def test_commands_that_delete_later_print_their_durations(shop: Shop) -> None:
