@@ -97,6 +97,9 @@ final class ShardWorld: ShardDriver, ControllerPort {
         controller.turn(at: wallClock, now: now)
     }
 
+    /// Moves the clock, and runs nothing.
+    func skip(milliseconds: Int64) { now = now.advanced(byMilliseconds: milliseconds) }
+
     func run(forMilliseconds milliseconds: Int64) {
         for _ in 0..<milliseconds / 10 {
             now = now.advanced(byMilliseconds: 10)
