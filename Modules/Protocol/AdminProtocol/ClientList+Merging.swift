@@ -63,10 +63,11 @@ extension Admin.ClientListResponse {
         }
         let sorted = merged.map { (order: "\($1.rank)\($0.joined(separator: "\0"))", client: $1) }
             .sorted { $0.order < $1.order }.map(\.client)
-        // Anybody can fail to log in under a team's name, so these take their turns apart from its clients.
+        // Anybody can fail to log in under a team's name, so these take their turns apart from its clients. All
+        // made-up names share one turn.
         var (lengths, turns) = ([String: Int](), [[Int]]())
         for (place, client) in sorted.enumerated() {
-            let line = client.isLoginFailed ? client.team + "." : client.team
+            let line = !client.isLoginFailed ? client.team : client.isUnknownUser ? "." : client.team + "."
             let turn = lengths[line, default: 0]
             lengths[line] = turn + 1
             if turn == turns.count { turns.append([]) }

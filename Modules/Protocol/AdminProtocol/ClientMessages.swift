@@ -59,6 +59,8 @@ extension Admin {
         /// Present if a quota has made it wait within the last minute.
         public var throttle: ClientThrottle?  // field 16 since 2
         public var refusal: ClientRefusal?  // field 17 since 2
+        /// Whether the failed logins name neither a user with a password nor an application.
+        public var isUnknownUser = false  // field 18 since 2
         public init() {}
     }
 

@@ -22,7 +22,7 @@ package final class ClientRow {
 
         var user = "", clientID = "", host = ""
         var protocolName = ProtocolName.kafka
-        var isLoginFailed = false
+        var isLoginFailed = false, isUnknownUser = false
     }
 
     enum ProtocolName: String { case kafka, rpc, http }

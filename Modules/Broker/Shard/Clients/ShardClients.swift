@@ -34,19 +34,16 @@ package final class ShardClients {
     private func row(of client: ClientIdentity, _ label: ClientLabel, isRefused: Bool, isLoginFailed: Bool) -> ClientRow? {
         guard client.node == nil else { return nil }
         let (length, now) = (ClientRow.Key.textByteCountMax, shard.now)
-        let key = ClientRow.Key(
+        var key = ClientRow.Key(
             user: client.principal.name.clipped(to: length), clientID: label.clientID.clipped(to: length),
             host: client.host, protocolName: client.listener == "RPC" ? .rpc : client.listener == "HTTP" ? .http : .kafka,
             isLoginFailed: isLoginFailed)
-        func team() -> String {
-            // Otherwise each made-up name would bring a team with a share of its own.
-            let security = shard.image.security
-            let isMadeUp =
-                isLoginFailed && security.credentials(of: key.user).isEmpty
-                && !security.isPortalApplication(client.principal)
-            return isMadeUp ? "" : QuotaEntity.tenant(of: key.user) ?? ""
-        }
-        let row = (isLoginFailed ? failedLogins : clients).row(key, team: team(), isUrgent: isRefused, at: now)
+        key.isUnknownUser =
+            isLoginFailed && shard.image.security.credentials(of: key.user).isEmpty
+            && !shard.image.security.isPortalApplication(client.principal)
+        // Otherwise each made-up name would bring a team with a share of its own.
+        let row = (isLoginFailed ? failedLogins : clients).row(
+            key, team: key.isUnknownUser ? "" : QuotaEntity.tenant(of: key.user) ?? "", isUrgent: isRefused, at: now)
         row?.see(software: label.software, at: now)
         return row
     }
@@ -124,7 +121,7 @@ package final class ShardClients {
         row.keepTopics { shard.image.topic($0) != nil }
         info.writtenTopics = row.writtenTopics.compactMap { shard.image.topic($0)?.name }
         info.readTopics = row.readTopics.compactMap { shard.image.topic($0)?.name }
-        info.hasMoreTopics = row.hasMoreTopics
+        (info.hasMoreTopics, info.isUnknownUser) = (row.hasMoreTopics, key.isUnknownUser)
         info.throttle = row.throttle(at: now).map { throttle in
             .with {
                 ($0.quota, $0.since) = (throttle.quota.rawValue, timestamp(throttle.since))

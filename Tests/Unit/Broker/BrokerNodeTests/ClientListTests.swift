@@ -37,7 +37,7 @@ struct ClientListTests {
         for team in ["early", "late"] { #expect(list(team: team).clients.count == 20 && !list(team: team).isCut) }
         #expect(list(team: "loud").cutTeams == ["loud"])
         let answer = Admin.ClientListResponse(merging: [list()])
-        #expect(answer.clients.count == 2_000 && answer.clients.count { $0.team == "early" } >= 1)
+        #expect(answer.clients.count == 2_000 && answer.clients.count { $0.team == "early" } == 20)
     }
 
     @Test("rates and waits are those of the last minute, and a refused client stays longest")
