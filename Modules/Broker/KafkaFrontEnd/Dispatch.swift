@@ -44,7 +44,9 @@ struct Dispatcher {
                 }
                 let now = shard.now
                 guard connection.login.admits(api, at: now) else {
-                    let cause = connection.login.isProved ? "its login has expired" : "this listener demands a login"
+                    // A client whose session has expired just connects again.
+                    guard !connection.login.isProved else { return connection.reject(.notLoggedIn) }
+                    let cause = "this listener demands a login"
                     return reject(api, of: header.clientID, on: connection, .notLoggedIn, because: cause)
                 }
                 connection.count(api, clientID: header.clientID, at: now)

@@ -41,7 +41,8 @@ struct ClientTrouble {
 
     private var cause: String {
         guard kind != .throttle, let refusal = client.refusal else { return Words.sentence(client.throttle?.text ?? "") }
-        return "\(Words.sentence(refusal.cause)) \(refusal.tally)"
+        let isNamedInTitle = kind == .login || !refusal.resource.isEmpty
+        return "\(Words.sentence(isNamedInTitle ? refusal.cause : refusal.text)) \(refusal.tally)"
     }
 
     private var remedy: String {
@@ -52,7 +53,7 @@ struct ClientTrouble {
             return "Its records are delayed, and time out if that lasts. Lower its rate, or have a platform administrator "
                 + "raise the quota."
         }
-        guard !refusal.missingOperation.isEmpty else { return "" }
+        guard !refusal.missingOperation.isEmpty, !client.team.isEmpty else { return "" }
         if refusal.isRequestable == true { return "The topic’s team decides a request." }
         return refusal.resourceKind == "topic"
             ? "Check the topic’s name, and the application’s permissions."
