@@ -450,8 +450,11 @@ let portal: [Target] = [
     cModule("CPatterns", links: []),
     module("Markdown", .on, ["CMarkdown"]),
     module("GraphLayout", .on, []),
+    module("RecordFrames", .on, ["Primitives", "RecordBatch"]),
     module(
-        "RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows"]),
+        "RecordSearch", .on,
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows", "RecordFrames"]),
+    module("RecordUploads", .on, ["Primitives", "RecordBatch", "MyelinClient", "RecordFrames"]),
     module(
         "UsageStore", .off,
         [
@@ -473,7 +476,7 @@ let portal: [Target] = [
             "Transport", "HTTPCalls", "TokenCheck", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg",
             "LakeFiles", "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore",
             "UsageStore", "PortalAPI", "LakeRows", "Derivation", "ShapeInference", "Logging", "OrderedCollections",
-            "Yams", "LakeTail", "ResultRows", "FlinkSQL",
+            "Yams", "LakeTail", "ResultRows", "FlinkSQL", "RecordFrames", "RecordUploads",
         ]),
     module(
         "PortalWeb", .off,
@@ -482,7 +485,7 @@ let portal: [Target] = [
             "SchemaRegistry", "DataContracts", "TextFiles", "Transport", "HTTPRouting", "Markdown", "Telemetry",
             "MyelinClient", "RecordSearch", "ClusterSecurity", "RowStore", "UsageStore", "PortalAPI", "PortalService",
             "GraphLayout", "DequeModule", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
-            "OrderedCollections",
+            "OrderedCollections", "RecordFrames",
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates",
@@ -730,16 +733,21 @@ let clients: [Target] = [
 ]
 
 let tool: [Target] = [
+    cModule("CLateLibraries", links: []),
     library(
         "ToolRecords", .on,
-        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordText", "TextFiles", "MyelinClient"]),
+        [
+            "Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordText", "TextFiles", "MyelinClient",
+            "RecordFrames", "RecordUploads",
+        ]),
     library(
         "CommandLineTool", .off,
         [
             "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "ServiceSettings", "SchemaRegistry",
             "TextFiles", "Transport", "HTTPCalls", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
-            "ToolRecords", "RecordText", "DataContracts", "BuildStamp", "ArgumentParser", "Yams",
+            "ToolRecords", "RecordText", "DataContracts", "BuildStamp", "ArgumentParser", "Yams", "RecordFrames",
+            "RecordUploads",
         ]),
     library(
         "ToolRoot", .off,
@@ -756,7 +764,7 @@ let tool: [Target] = [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
             "TextFiles", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
             "CommandLineTool", "TestNode", "ToolRecords", "RecordText", "ToolRoot", "Settings", "Composition", "myelin",
-            "ArgumentParser", "Yams",
+            "ArgumentParser", "Yams", "RecordFrames", "RecordUploads",
         ]),
 ]
 
@@ -839,7 +847,7 @@ let apps: [Target] = [
         ]),
     program(
         "myelin", at: "Apps/myelin", .off,
-        ["KafkaProtocol", "KafkaAdminProtocol", "Transport", "KafkaClient", "ToolRoot"]),
+        ["KafkaProtocol", "KafkaAdminProtocol", "Transport", "KafkaClient", "ToolRoot", "CLateLibraries"]),
 
     // Examples that run.
     program("orders-example", at: "docs/examples/orders", .off, ["MyelinClient", "ArgumentParser"]),

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+internal import RecordFrames
+
 /// Bytes as people read them. Text stays as it is. In anything else, each byte outside of printable ASCII is `\xNN`, so
 /// that the words inside can still be read and found.
 package enum ByteText {
@@ -7,9 +10,14 @@ package enum ByteText {
 
     /// Whether the bytes are UTF-8 without control characters other than tabs and line ends.
     package static func isText(_ bytes: [UInt8]) -> Bool {
-        bytes.allSatisfy { $0 >= 0x20 || $0 == 0x09 || $0 == 0x0a || $0 == 0x0d }
-            && String(validating: bytes, as: UTF8.self) != nil
+        unsafe bytes.withUnsafeBytes { unsafe $0.isText(allowingControl: isLayout) }
     }
+
+    static func isText(stored bytes: SharedBytes) -> Bool {
+        unsafe bytes.withUnsafeBytes { unsafe $0.isText(allowingControl: isLayout) }
+    }
+
+    private static func isLayout(_ byte: UInt8) -> Bool { byte == 0x09 || byte == 0x0a || byte == 0x0d }
 
     package static func shown(_ bytes: [UInt8]) -> String {
         isText(bytes) ? String(decoding: bytes, as: UTF8.self) : escaped(bytes)

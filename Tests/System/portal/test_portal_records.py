@@ -19,6 +19,7 @@ from harness.node import BINARIES
 from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
 from harness.portal.browser import Browser
+from harness.portal.command_line import run_tool
 from harness.portal.first_steps import run, sign_in, snippet
 from harness.portal.schemas import EMAIL, ID, Team, found, parts, record, registry, tag
 from harness.producer import Producer
@@ -41,6 +42,15 @@ PORTAL_SETTINGS = {
 def order(number, email="ann@example.com", city="Rome"):
     return json.dumps({
         "id": number, "amount": 53.09, "placed": "2026-03-01T12:00:00.000Z", "customer": {"email": email, "city": city}})
+
+
+def assert_the_tool_prints_what_the_api_lists(portal, team):
+    for form, options in (("encoded", []), ("plain", ["--readable"])):
+        printed = run_tool(portal, team.account, "topic", "consume", team.topic, "--portal", portal.address, "-o", "json", *options)
+        assert [
+            (one["offset"], one["key"], one["value"], {header["name"]: header["value"] for header in one["headers"]})
+            for one in map(json.loads, printed.stdout.splitlines())
+        ] == [(one["offset"], one.get("key"), one.get("value"), one["headers"]) for one in found(team, order="oldest", whole="true", form=form)]
 
 
 @pytest.fixture(scope="module")
@@ -160,6 +170,7 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert cut["isCut"] and len(cut["value"]) == 4_000
     assert team.account.get(f"topics/{team.topic}/records/0/2").json()["value"] == huge
     assert "There is no record at offset 3" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records/0/3")
+    assert_the_tool_prints_what_the_api_lists(portal, team)
 
     team.produce("behind")
     records, pages = f"topics/{team.topic}/records", Pages(portal.address, team.account)
@@ -271,6 +282,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     texts = [team.account.get(path).text for path in paths] + [pages.text(f"/{path}") for path in [*paths, f"{records}?live=1", f"{records}?record=0-0"]]
     assert all("•••" in text for text in texts)
     assert not any("planted" in text for text in [*texts, pages.text(f"/topics/{team.topic}")])
+    assert_the_tool_prints_what_the_api_lists(portal, team)
 
     # A right guess has the same answer as a wrong one.
     for name, text in (("key", "{}"), ("contains", "{}"), ("field", "customer={}"), ("header", "mail={}")):
@@ -313,6 +325,7 @@ def test_a_dead_letter_has_the_masks_of_its_original_topic(portal):
         team.produce(json.dumps(value), headers=headers)
     text = team.account.get(f"topics/{team.topic}/records/download").text
     assert "planted" not in text and "public" in text
+    assert_the_tool_prints_what_the_api_lists(portal, team)
     assert (numbers(team, contains="planted"), numbers(team, field="id=1")) == ([], [1])
 
 
@@ -569,6 +582,8 @@ def test_a_record_that_is_too_large_is_reported_and_never_shown_unmasked(portal:
     listed = next(parts(team, offset=0, limit=1))
     assert (listed["items"][0]["value"], listed["items"][0]["isCut"]) == ("•••", True)
     assert "too large to show" in listed["warnings"][0]
+    printed = run_tool(portal, team.account, "topic", "consume", team.topic, "--portal", portal.address, check=False)
+    assert (printed.returncode, printed.stdout) == (1, '•••\n{"note":"x"}\n') and "were cut" in printed.stderr
 
 
 @pytest.mark.parametrize("way", ["long history", "reference", "origin", "inside bytes"])

@@ -183,6 +183,7 @@ def test_no_feature_of_the_portal_gives_a_masked_reader_the_card(shop: Shop) -> 
     for topic in (shop.topic, dead):
         texts = [ads.get(f"topics/{topic}/{path}").text for path in ("records", "records/download", "records/0/0", "dead-letters")]
         texts += [pages.text(f"/topics/{topic}{tab}") for tab in ("", "/records")]
+        texts.append(ads.get(f"topics/{topic}/records/frames?ranges=0:0-1").content.decode(errors="replace"))
         assert all("250" in text and CARD not in text for text in texts)
         assert not shop.ads.get(f"topics/{topic}/records", contains=CARD)["items"]
     assert ads.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": 0}]}).status_code == 403

@@ -9,6 +9,10 @@ package enum RecordEndpoints {
     package static let download = Endpoint<NoContent, RawContent>(
         .get, "topics/{topic}/records/download", "The records of a search as JSON lines or CSV, whole", .viewer,
         query: [.environment, .recordFileFormat, .recordForm] + .recordQuery)
+    package static let frames = Endpoint<NoContent, RawContent>(
+        .get, "topics/{topic}/records/frames", "Ranges of committed records, decoded and masked, in the tool's format",
+        .viewer, query: [.environment, .offsetRanges, .frameCount, .frameBytes, .recordForm])
+    package static let rangeCountMax = 100, frameByteCountMax = 8 << 20
     package static let record = Endpoint<NoContent, RecordView>(
         .get, "topics/{topic}/records/{partition}/{offset}", "One record, whole", .viewer,
         query: [.environment, .recordForm])
@@ -49,6 +53,13 @@ extension Parameter {
         "format", RecordFileFormat.self, meaning: "`csv` gives a column for each field. Absent: `jsonl`")
     package static let tracedID = Parameter(
         name: "id", meaning: "A whole word or number in the key, the value or a header's value, in any letter case")
+    package static let offsetRanges = Parameter(
+        name: "ranges", meaning: "Partitions with their first offset and the one to stop before: `0:10-500,1:0-300`")
+    package static let frameCount = Parameter(
+        name: "count", meaning: "Ends the part after so many records", schema: ["type": "integer", "minimum": 1])
+    package static let frameBytes = Parameter(
+        name: "bytes", meaning: "Ends the part when its records have this stored size",
+        schema: ["type": "integer", "minimum": 1, "maximum": .number("\(RecordEndpoints.frameByteCountMax)")])
     package static let wholeRecords = Parameter(
         name: "whole", meaning: "Leaves long texts uncut", schema: ["type": "boolean"])
     package static let maxBytes = Parameter(

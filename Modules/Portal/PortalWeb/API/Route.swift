@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import Hummingbird
 package import PortalAPI
 
 /// An endpoint with its handler. The table of routes drives the router and the OpenAPI document, from which the tests
@@ -10,7 +11,7 @@ package struct Route: Sendable {
     let operation: APIOperation
     let body: (any APIBody.Type)?
     let replies: [ReplyKind]
-    let answer: @Sendable (Call) async throws -> any Reply
+    private(set) var answer: @Sendable (Call) async throws -> any Reply
     var counterparts = Counterparts()
     /// Whether a team's token may call it, if it has the role. A new route needs a person until it is listed.
     var admitsTeamToken = false
@@ -39,6 +40,13 @@ package struct Route: Sendable {
     }
 
     package subscript<Value>(dynamicMember member: KeyPath<APIOperation, Value>) -> Value { operation[keyPath: member] }
+
+    /// The route with a handler for bodies of another media type than JSON. It has to give the same replies.
+    func taking(_ mediaType: String, use handle: @escaping @Sendable (Call) async throws -> any Reply) -> Route {
+        var route = self
+        route.answer = { [answer] in try await $0.request.headers[.contentType] == mediaType ? handle($0) : answer($0) }
+        return route
+    }
 
     func asQuery() -> Route {
         var route = self

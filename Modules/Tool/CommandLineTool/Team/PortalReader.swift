@@ -2,37 +2,26 @@
 
 import PortalAPI
 import Primitives
-import RecordBatch
-import RecordText
-import SchemaRegistry
-import Text
+import RecordFrames
 import ToolRecords
+import Transport
 
 /// Prints a topic's committed records as the portal shows them to the account: decoded and masked.
 struct PortalReader {
+    private typealias Span = (partition: Int32, offsets: Range<Int64>)
+
     private static let pageSize: Int64 = 500
     private static let pollInterval = Duration.milliseconds(500)
 
     private let session: TeamSession
     private let topic: String
     private let form: RecordForm
-    private let period: RecordPeriod
-    private let printer: RecordPrinter
-    private let console: Console
-    /// How many more records are wanted.
-    private var left: Int64
-    private var told: Set<String> = []
+    private var size = TransferSize(upTo: RecordEndpoints.frameByteCountMax)
     private var topicID: String?
-    /// Whether a record was cut or left out. Standard error has the cause.
-    private(set) var isIncomplete = false
-    var keyFormat = KeyFormat.auto
+    private(set) var printer: PagePrinter
 
-    init(
-        _ session: TeamSession, topic: String, form: RecordForm, period: RecordPeriod, countMax: Int64,
-        printer: RecordPrinter, console: Console
-    ) {
-        (self.session, self.topic, self.form, self.period) = (session, topic, form, period)
-        (left, self.printer, self.console) = (countMax, printer, console)
+    init(_ session: TeamSession, topic: String, form: RecordForm, printer: PagePrinter) {
+        (self.session, self.topic, self.form, self.printer) = (session, topic, form, printer)
     }
 
     /// - Parameters:
@@ -50,14 +39,16 @@ struct PortalReader {
             positions[partition] = try await offset(of: start, in: partition, log)
         }
         while true {
-            for (partition, log) in logs where left > 0 {
+            var spans: [Span] = []
+            for (partition, log) in logs {
                 let first = positions[partition] ?? log.start
                 let last = min(try await offset(of: end ?? .latest, in: partition, log), log.stableEnd)
                 guard first < last else { continue }
-                try await print(first..<last, of: partition)
+                spans.append((partition, first..<last))
                 positions[partition] = last
             }
-            guard end == nil, left > 0 else { return }
+            try await print(spans)
+            guard end == nil, printer.left > 0 else { return }
             try await Task.sleep(for: Self.pollInterval)
             logs = try await self.logs(of: chosen)
         }
@@ -106,65 +97,32 @@ struct PortalReader {
         return nil
     }
 
-    private mutating func print(_ offsets: Range<Int64>, of partition: Int32) async throws {
-        let scan = records(in: partition, .oldest).adding("offset", "\(offsets.lowerBound)")
-            .adding("form", form.rawValue).adding("whole", "true")
-        var cursor: String?
-        var next = offsets.lowerBound
-        repeat {
-            // After a page with records outside the period, small pages could take long to reach the next one in it.
-            let wanted = cursor == nil ? left : Self.pageSize
-            let page = try await page(of: scan, at: cursor, count: min(wanted, Int64(offsets.count)))
-            for warning in page.warnings ?? [] { tellOnce(warning) }
-            if page.hasOmissions == true { isIncomplete = true }
-            let records = page.items.filter { offsets.contains($0.offset) }
-            var firstGap: Int64?
-            for record in records {
-                if record.offset > next { firstGap = firstGap ?? next }
-                next = record.offset + 1
-                guard left > 0, period.contains(Timestamp(record.timestampMilliseconds)) else { continue }
-                try print(record)
-                left -= 1
+    private mutating func print(_ spans: [Span]) async throws {
+        var rest = spans
+        var isFirst = true
+        while !rest.isEmpty, printer.left > 0 {
+            let ranges = rest.prefix(RecordEndpoints.rangeCountMax).map {
+                "\($0.partition):\($0.offsets.lowerBound)-\($0.offsets.upperBound)"
             }
-            try console.flush()
-            let isAtEnd = page.items.last.map { $0.offset >= offsets.upperBound - 1 } ?? false
-            cursor = isAtEnd || left <= 0 ? nil : page.next
-            if let firstGap { try await examineGap(at: firstGap, of: partition) }
-        } while cursor != nil
-        if left > 0, next < offsets.upperBound { try await examineGap(at: next, of: partition) }
-    }
-
-    /// Compaction and transactions leave gaps. The portal also passes over records that retention has just deleted.
-    private mutating func examineGap(at offset: Int64, of partition: Int32) async throws {
-        guard let log = try await logs(of: [PartitionIndex(partition)]).first?.log, log.start > offset else { return }
-        isIncomplete = true
-        tellOnce("Records of \(topic)-\(partition) were deleted before they could be read.")
-    }
-
-    private mutating func print(_ view: RecordView) throws {
-        if view.isCut == true {
-            isIncomplete = true
-            tellOnce("Some records are too large for the portal, and were cut.")
+            // After a page with records outside the period, small pages could take long to reach the next one in it.
+            let count = isFirst ? printer.left : max(printer.left, 20 * Self.pageSize)
+            let call = session.call(RecordEndpoints.frames, topic).adding("ranges", ranges.joined(separator: ","))
+                .adding("count", "\(count)").adding("bytes", "\(size.byteCount)").adding("form", form.rawValue)
+            let start = ContinuousClock.now
+            let body = try await session.portal.attempt(call).body
+            size.note(body.count, since: start)
+            guard let page = try? RecordPage(decoding: SharedBytes(body)) else {
+                throw Failure(
+                    "the portal at \(session.portal.url) sent records that this tool does not understand",
+                    advice: ["Compare the versions of tool and node: myelin version"])
+            }
+            try printer.print(page)
+            rest = rest.compactMap { partition, offsets in
+                let next = page.summary.nextOffsets[PartitionIndex(partition)]?.rawValue ?? offsets.lowerBound
+                return next < offsets.upperBound ? (partition, next..<offsets.upperBound) : nil
+            }
+            isFirst = false
         }
-        if view.format == "binary" { tellOnce("The portal writes binary values as text, with escapes such as \\x00.") }
-        let binaryKey = view.key.flatMap(keyFormat.key(from:))
-        let record = Record(
-            offset: Offset(view.offset), timestamp: Timestamp(view.timestampMilliseconds),
-            key: binaryKey ?? view.key.map { SharedBytes($0) }, value: view.value.map { SharedBytes($0) },
-            headers: view.headers.sorted(by: <).map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
-        var found = FoundRecord(topic: topic, partition: PartitionIndex(view.partition), record: record)
-        if binaryKey != nil { found.keyText = view.key }
-        if let format = view.format.flatMap({ SchemaFormat(rawValue: $0.uppercased()) }) {
-            found.markValueDecoded(from: format, encrypting: view.encryptedFields ?? [])
-        }
-        let encrypted = (view.encryptedKeyFields ?? []) + (view.encryptedFields ?? [])
-        if let note = FoundRecord.note(onEncrypted: encrypted) { tellOnce(note) }
-        if let field = view.clearTextField { tellOnce(EncryptedFields.warning(ofClearTextIn: field, topic: topic)) }
-        try printer.print(found)
-    }
-
-    private mutating func tellOnce(_ message: String) {
-        if told.insert(message).inserted { console.tell(message) }
     }
 
     private func records(in partition: Int32, _ order: RecordOrder) -> PortalCall<RecordList> {

@@ -47,10 +47,10 @@ extension TeamSession {
         }
     }
 
-    func settings(of topic: String) async throws -> [String: String] { try await liveTopic(topic).live.settings }
+    func settings(of topic: String) async throws -> [String: String] { try await firstView(of: topic).settings }
 
     func retention(of topic: String) async throws -> Int64? {
-        try await liveTopic(topic).live.retentionMilliseconds.flatMap { $0 < 0 ? nil : $0 }
+        try await firstView(of: topic).retentionMilliseconds.flatMap { $0 < 0 ? nil : $0 }
     }
 
     func createTopics(_ topics: [Admin.NewTopic], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {

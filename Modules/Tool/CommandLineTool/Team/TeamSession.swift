@@ -12,6 +12,7 @@ struct TeamSession: ClusterSession {
     let portal: PortalSession
     let options: TeamOptions
     let connection: ConnectionOptions
+    let firstViews = FirstViews()
 
     var place: String {
         options.environment.map { "the environment \($0) of the portal at \(portal.url)" }

@@ -25,6 +25,9 @@ package struct RecordPrinter {
         (self.form, self.decoder, self.console) = (form, decoder, console)
     }
 
+    /// Whether decoded parts are printed as parts of a document, and not as their text.
+    var printsDocuments: Bool { if case .text = form { false } else { true } }
+
     package func print(_ records: ArraySlice<ConsumerRecord>) async throws {
         for record in records {
             let place = record.partition

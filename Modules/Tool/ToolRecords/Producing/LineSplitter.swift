@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Glibc
+
 /// Cuts a stream of bytes into lines.
 package struct LineSplitter: Sendable {
     /// A longer line is no record: brokers take about 1 MiB unless configured otherwise.
@@ -13,8 +15,8 @@ package struct LineSplitter: Sendable {
     package mutating func split(_ bytes: [UInt8]) throws -> [[UInt8]] {
         var lines: [[UInt8]] = []
         var begin = bytes.startIndex
-        while let end = bytes[begin...].firstIndex(of: 0x0a) {
-            lines.append(rest + bytes[begin..<end])
+        while let end = Self.lineFeed(in: bytes, from: begin) {
+            lines.append(rest.isEmpty ? Array(bytes[begin..<end]) : rest + bytes[begin..<end])
             rest.removeAll()
             begin = end + 1
         }
@@ -23,6 +25,15 @@ package struct LineSplitter: Sendable {
             throw Failure("a line is longer than \(Self.lineBytesMax >> 20) MiB")
         }
         return lines
+    }
+
+    private static func lineFeed(in bytes: [UInt8], from start: Int) -> Int? {
+        bytes.withUnsafeBytes { bytes in
+            guard let base = bytes.baseAddress, let found = memchr(base + start, 0x0a, bytes.count - start) else {
+                return nil
+            }
+            return UnsafeRawPointer(found) - base
+        }
     }
 
     /// The last line, where no line feed ends it.

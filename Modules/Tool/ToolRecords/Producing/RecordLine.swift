@@ -32,7 +32,7 @@ package struct RecordLine: Sendable {
             key = SharedBytes(Array(line[..<range.lowerBound]))
             value = line[range.upperBound...]
         }
-        let bytes = emptyIsNull && value.isEmpty ? nil : SharedBytes(Array(value))
+        let bytes = emptyIsNull && value.isEmpty ? nil : SharedBytes(value.count == line.count ? line : Array(value))
         return ProducerRecord(topic: topic, partition: partition, key: key, value: bytes, headers: headers)
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import RecordFrames
 import Text
 
 /// A line of the input, without its end.
@@ -9,10 +10,7 @@ package struct TextLine: Equatable, Sendable {
     package let bytes: [UInt8]
 
     /// Whether it is UTF-8. No text has zero bytes; UTF-16 without a byte order mark has many.
-    package var isText: Bool {
-        if bytes.allSatisfy({ 0 < $0 && $0 < 0x80 }) { return true }
-        return !bytes.contains(0) && String(validating: bytes, as: UTF8.self) != nil
-    }
+    package var isText: Bool { bytes.withUnsafeBytes { $0.isText { $0 != 0 } } }
 
     /// Empty, or nothing but spaces and tabs.
     var isBlank: Bool { bytes.allSatisfy { $0 == 0x20 || $0 == 0x09 } }

@@ -2,6 +2,9 @@
 
 import Foundation
 import HTTPRouting
+import Primitives
+import RecordBatch
+import RecordFrames
 import Synchronization
 import Transport
 
@@ -86,16 +89,22 @@ final class ScriptedPortal: Sendable {
         {"topicId": "a", "partitions": [{"partition": 0, "leaderEpoch": 0, "replicas": [1], "inSyncReplicas": [1],
          "log": {"start": 7, "end": 9, "stableEnd": 9, "sizeBytes": 70}}]}
         """,
-        "topics/pay.orders/records": """
-        {"items": [{"partition": 0, "offset": 8, "timestamp": "2026-03-01T12:00:00Z", "timestampMilliseconds": 0,
-         "value": "two", "headers": {}}], "end": "A", "scanned": 2, "remaining": 0, "hasOmissions": true,
-         "warnings": ["The batch at offset 7 is damaged."]}
-        """,
         "POST record-batches/pay.orders": """
         {"sizeBytes": 70, "partitions": [{"partition": 0, "firstOffset": 7, "lastOffset": 7}],
          "failures": [{"records": [1], "message": "refused", "code": "INVALID_RECORD", "invalid": "it has no id"}]}
         """,
     ]
+
+    /// Lacks the first of two records.
+    static var page: [UInt8] {
+        var (writer, summary) = (RecordPage.Writer(capacity: 0), RecordPage.Summary())
+        let record = Record(
+            offset: Offset(8), timestamp: Timestamp(0), key: nil, value: SharedBytes("two"), headers: [])
+        writer.append(ShownRecord(record, of: PartitionIndex(0), format: .text))
+        summary.nextOffsets = [PartitionIndex(0): Offset(9)]
+        (summary.warnings, summary.hasOmissions) = (["The batch at offset 7 is damaged."], true)
+        return writer.finish(with: summary)
+    }
 
     private let changes = Mutex<[Call]>([])
     /// By which it would know a request that comes again.
@@ -145,6 +154,9 @@ final class ScriptedPortal: Sendable {
             }
             if isBusy { return problem(503, "busy", headers: ["retry-after": "0"]) }
             changes.withLock { $0.append(Call(what: what, body: String(decoding: request.body, as: UTF8.self))) }
+        }
+        if what == "topics/pay.orders/records/frames" {
+            return HTTPResponse(status: 200, contentType: RecordFrames.mediaType, body: Self.page)
         }
         guard let answer = Self.answers[what] else { return problem(404, "there is no such thing") }
         return HTTPResponse(status: 200, contentType: "application/json", body: Array(answer.utf8))

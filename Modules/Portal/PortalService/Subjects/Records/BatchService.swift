@@ -4,6 +4,7 @@ internal import MyelinClient
 package import PortalAPI
 internal import Primitives
 internal import RecordBatch
+internal import RecordUploads
 internal import Synchronization
 package import Tenancy
 internal import Text
@@ -13,23 +14,73 @@ package struct BatchService: SubjectService {
     package let context: ServiceContext
     @Given var recordService: RecordService
     let quotas: ProduceQuotas
+    let confirmed = ConfirmedTopics()
 
     /// - Throws: `TooManyUses` while the tenant is over its quota. Nothing is stored then.
     package func send(
         _ batch: NewBatch, to name: String, in environment: String?, by account: Account
     ) async throws -> SentBatch {
-        let topic = try await recordService.currentEntry(of: name, in: environment, for: account).topic
-        let sender = try await recordService.requireSender(to: topic, account)
         guard batch.records.count <= NewBatch.recordCountMax else {
             throw TenancyRefusal.invalid(
                 field: "records", "has to list at most \(NewBatch.recordCountMax) records", validValue: "")
         }
-        let records = try batch.records.map { try ProducerRecord($0, to: name) }
-        if let rate = try await store.read({ try $0.find(Tenant.self, sender)?.effectiveQuota.produced }) {
-            let byteCount = records.reduce(0) { $0 + $1.storedByteCount }
-            try quotas.spend(byteCount, of: sender, in: topic.environment, bytesPerSecond: rate, at: clock.instant)
+        let upload = Upload(try batch.records.map { try ProducerRecord($0, to: name) })
+        return try await send(upload, to: name, in: environment, by: account)
+    }
+
+    /// The same for the tool's compact body.
+    package func send(
+        frames: [UInt8], to name: String, in environment: String?, by account: Account
+    ) async throws -> SentBatch {
+        guard let upload = try? Upload(decoding: SharedBytes(frames), to: name) else {
+            throw TenancyRefusal.invalid(field: "records", "cannot be read in this portal's format", validValue: "")
         }
-        return try await self.environment(topic.environment).produce(batch: records, to: name)
+        return try await send(upload, to: name, in: environment, by: account)
+    }
+
+    private func send(_ upload: Upload, to name: String, in environment: String?, by account: Account) async throws
+        -> SentBatch
+    {
+        let cluster = try self.environment(environment)
+        let (key, now) = ([cluster.name, name, account.email], clock.uptime)
+        let topic: OwnedTopic
+        if upload.continues, let known = confirmed.topic(for: key, at: now) {
+            topic = known
+        } else {
+            topic = try await recordService.currentEntry(of: name, in: environment, for: account).topic
+            confirmed.note(topic, for: key, at: now)
+        }
+        let sender = try await recordService.requireSender(to: topic, account)
+        guard !upload.hasTimeBefore1970 else {
+            throw TenancyRefusal.invalid(field: "records", "takes no timestamp before 1970", validValue: "")
+        }
+        if let rate = try await store.read({ try $0.find(Tenant.self, sender)?.effectiveQuota.produced }) {
+            try quotas.spend(
+                upload.storedByteCount, of: sender, in: topic.environment, bytesPerSecond: rate, at: clock.instant)
+        }
+        let settings = try await cluster.producerSettings(for: name, partitions: upload.partitions)
+        return SentBatch(try await upload.store(with: cluster.client, settings: settings))
+    }
+}
+
+/// The topics that the cluster has just confirmed for a sender. The further requests of a load ask the cluster again
+/// once a second. The token, the role and the quota are checked for each.
+final class ConfirmedTopics: Sendable {
+    private static let validity = Duration.seconds(1)
+    /// All are forgotten at this number, which only causes further questions.
+    private static let countMax = 1_024
+
+    private let topics = Mutex<[[String]: (topic: OwnedTopic, uptime: Duration)]>([:])
+
+    fileprivate func topic(for key: [String], at uptime: Duration) -> OwnedTopic? {
+        topics.withLock { $0[key] }.flatMap { uptime < $0.uptime + Self.validity ? $0.topic : nil }
+    }
+
+    fileprivate func note(_ topic: OwnedTopic, for key: [String], at uptime: Duration) {
+        topics.withLock { topics in
+            if topics.count >= Self.countMax { topics = [:] }
+            topics[key] = (topic, uptime)
+        }
     }
 }
 
@@ -48,68 +99,30 @@ extension ClusterEnvironment {
         }
         return settings
     }
-
-    fileprivate func produce(batch records: [ProducerRecord], to topic: String) async throws -> SentBatch {
-        let settings = try await producerSettings(for: topic, partitions: records.compactMap(\.partition))
-        let stored = StoredBytes()
-        let producer = Producer(client, settings: settings) { stored.note($0) }
-        var sent = SentBatch(sizeBytes: 0, partitions: [], failures: [])
-        do {
-            for (index, delivery) in try await producer.send(records).enumerated() {
-                do throws(ClientError) {
-                    sent.note(try await delivery.position())
-                } catch {
-                    sent.note(error, ofRecordAt: index)
-                }
-            }
-        } catch {
-            await producer.abandon()
-            throw error
-        }
-        await producer.close()
-        sent.sizeBytes = stored.count.load(ordering: .relaxed)
-        return sent
-    }
-}
-
-private final class StoredBytes: Sendable {
-    let count = Atomic<Int64>(0)
-
-    func note(_ batch: BatchOutcome) {
-        if case .success = batch.result { count.add(Int64(batch.byteCount), ordering: .relaxed) }
-    }
 }
 
 extension SentBatch {
-    fileprivate mutating func note(_ position: RecordPosition) {
-        guard let offset = position.offset?.rawValue else { return }
-        let partition = position.partition.partition.rawValue
-        if let index = partitions.firstIndex(where: { $0.partition == partition }) {
-            partitions[index].lastOffset = offset
-        } else {
-            partitions.append(Span(partition: partition, firstOffset: offset, lastOffset: offset))
+    fileprivate init(_ outcome: Upload.Outcome) {
+        let spans = outcome.spans.sorted { $0.partition < $1.partition }.map {
+            Span(partition: $0.partition.rawValue, firstOffset: $0.first.rawValue, lastOffset: $0.last.rawValue)
         }
-    }
-
-    fileprivate mutating func note(_ error: ClientError, ofRecordAt record: Int) {
-        let invalid = error.invalidRecords[0]
-        if let index = failures.lastIndex(where: { $0.message == error.message && $0.invalid == invalid }) {
-            failures[index].records.append(record)
-        } else {
+        self.init(sizeBytes: outcome.byteCount, partitions: spans, failures: [])
+        var places: [[String?]: Int] = [:]
+        for (record, error) in outcome.failures {
+            let invalid = error.invalidRecords[0]
+            if let index = places[[error.message, invalid]] {
+                failures[index].records.append(record)
+                continue
+            }
             let code: String? =
                 if case .refused(let name) = error.reason, error.provesNothingStored { name } else { nil }
+            places[[error.message, invalid]] = failures.count
             failures.append(Failure(records: [record], message: error.message, code: code, invalid: invalid))
         }
     }
 }
 
 extension ProducerRecord {
-    /// About what the record takes in a batch, where its lengths, offset and time need 8 bytes.
-    fileprivate var storedByteCount: Int {
-        let parts: [SharedBytes?] = [key, value] + headers.flatMap { [$0.key, $0.value] }
-        return parts.reduce(8) { $0 + ($1?.count ?? 0) }
-    }
-
     fileprivate init(_ record: NewBatch.Record, to topic: String) throws {
         func bytes(_ text: String?) throws -> SharedBytes? {
             guard let text else { return nil }
@@ -120,9 +133,6 @@ extension ProducerRecord {
         }
         let headers = try (record.headers ?? []).map {
             RecordHeader(key: SharedBytes($0.name), value: try bytes($0.value))
-        }
-        guard record.timestampMilliseconds ?? 0 >= 0 else {
-            throw TenancyRefusal.invalid(field: "records", "takes no timestamp before 1970", validValue: "")
         }
         self.init(
             topic: topic, partition: record.partition.map { PartitionIndex($0) }, key: try bytes(record.key),

@@ -17,6 +17,8 @@ struct PartitionScan: Sendable {
     var hits: ArraySlice<Record> = []
     /// The timestamp of the last record that was looked at.
     var time: Timestamp?
+    /// Whether retention has deleted offsets before the scan came to them.
+    private(set) var wasOvertaken = false
     private var stepByteCount = Self.stepByteCounts.lowerBound
     /// How many offsets the next step goes back.
     private var stepOffsetCount: Int64
@@ -25,6 +27,11 @@ struct PartitionScan: Sendable {
     init(_ partition: TopicPartition, _ offsets: Range<Offset>, isBackward: Bool, count: Int) {
         (self.partition, rest, self.isBackward) = (partition, offsets, isBackward)
         stepOffsetCount = Int64(min(count, 100))
+    }
+
+    /// Sets the size of the next step, for a scan that takes all it fetches.
+    mutating func expect(byteCount: Int) {
+        stepByteCount = min(max(byteCount, Self.stepByteCounts.lowerBound), Self.stepByteCounts.upperBound)
     }
 
     /// The offsets that a later scan has to look at, which include those of the hits that were not taken.
@@ -57,6 +64,7 @@ struct PartitionScan: Sendable {
             let starts = try await environment.client.offsets(
                 of: [partition], at: .earliest, withinMilliseconds: environment.clock.milliseconds(of: .question))
             guard let start = starts[partition], start > rest.lowerBound else { throw error }
+            wasOvertaken = true
             rest = min(start, rest.upperBound)..<rest.upperBound
             return Step(offsets: isBackward ? rest.upperBound..<rest.upperBound : rest.lowerBound..<rest.lowerBound)
         }

@@ -71,11 +71,9 @@ struct RecordDisplay: Sendable {
         seen.schemaID = texts.schemaID
         seen.failure = texts.failure
         // The check has no budget of its own, and takes no more than the decoding has.
-        let clearInValue = budget.refusal == nil ? schemas.clearTextField(in: .value, of: record) : nil
-        let clearInKey = budget.refusal == nil ? schemas.clearTextField(in: .key, of: record) : nil
-        seen.clearTextField = clearInValue ?? clearInKey
-        if clearInValue == nil { seen.encryptedFields = schemas.encryptedNames(in: .value, of: record) }
-        if clearInKey == nil { seen.encryptedKeyFields = schemas.encryptedNames(in: .key, of: record) }
+        if budget.refusal == nil {
+            (seen.clearTextField, seen.encryptedKeyFields, seen.encryptedFields) = schemas.encryption(of: record)
+        }
         seen.byteCount = record.contentByteCount
         seen.hasMasks = !mask.isEmpty
         seen.deadLetter = mask.isEmpty ? DeadLetter(record) : Self.letter(record, shownWith: seen.headers)

@@ -100,7 +100,8 @@ struct RecordMasks: Sendable {
     static func namesOrigin(_ headers: [RecordHeader]) -> Bool { !origins(in: headers).isEmpty }
 
     mutating func lookUpOrigins(of records: [Record], in store: TenancyStore) async throws {
-        let unknown = Set(records.flatMap { Self.origins(in: $0.headers) }).filter { originFields[$0] == nil }
+        let letters = RecordSieve.possibleDeadLetters(among: records)
+        let unknown = Set(letters.flatMap { Self.origins(in: $0.headers) }).filter { originFields[$0] == nil }
         guard !unknown.isEmpty else { return }
         let found = try await store.read { [topic] rows in
             try unknown.map { name in

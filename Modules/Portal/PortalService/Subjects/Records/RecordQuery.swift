@@ -40,6 +40,8 @@ package struct RecordQuery: Sendable {
     package var byteCountMax: Int?
     /// If set, the scan returns no records. It adds the matches to this histogram, until it reaches its limits.
     package var histogram: TimeHistogram?
+    /// If set, the scan reads these offsets in their order, and gives a `page` in place of `records`.
+    package var bulk: BulkRead?
 
     package init() {}
 
@@ -68,6 +70,9 @@ package struct RecordQuery: Sendable {
 /// What one scan has found. It stops when it has enough records, and at its limits of time and bytes.
 package struct FoundRecords: Sendable {
     package var records: [SeenRecord] = []
+    /// The answer to a bulk read, and how many records it has.
+    package var page: [UInt8] = []
+    var pageRecordCount = 0
     /// Where the scan goes on; nil if it has looked at everything.
     package var next: String?
     /// Where the topic ended when the scan began.
@@ -96,4 +101,6 @@ package struct FoundRecords: Sendable {
     package var flaw: ConditionFlaw?
 
     package init() {}
+
+    var recordCount: Int { records.count + pageRecordCount }
 }

@@ -3,6 +3,7 @@
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
+internal import RecordFrames
 internal import RecordSearch
 internal import SchemaRegistry
 internal import Tenancy
@@ -41,6 +42,8 @@ struct RecordScan {
     private var fetchedByteCount = 0
     private var expandedByteCount = 0
     private var hitByteCount = 0
+    /// The hits of a bulk read, which stay in their partitions.
+    private var bulkCount = 0
     private var warnings: [String] = []
     private var omissions: [Int64: String] = [:]
     private var furtherWarningCount = 0
@@ -61,7 +64,39 @@ struct RecordScan {
 
     consuming func run() async throws -> FoundRecords {
         var scan = self
-        return try await scan.worker.admitting(in: scan.registry.environment) { try await scan.find() }
+        return try await scan.worker.admitting(in: scan.registry.environment) {
+            guard let bulk = scan.query.bulk else { return try await scan.find() }
+            return try await scan.read(bulk)
+        }
+    }
+
+    /// Takes one partition after the other. Nothing here works on each record, since this module is not optimized.
+    private mutating func read(_ bulk: BulkRead) async throws -> FoundRecords {
+        let (environment, topic) = (registry.environment, topic)
+        async let keyFormat = environment.keyFormat(of: topic)
+        partitions = try await environment.within(.question) { try await bulk.scans(of: topic.name, in: environment) }
+        sieve.schemas.keyFormat = await keyFormat
+        try? await masks.prepare()
+        var summary = RecordPage.Summary()
+        for index in partitions.indices {
+            while !partitions[index].rest.isEmpty, bulkCount < query.count, hitByteCount < bulk.byteCountMax, !isSpent {
+                let earlier = partitions[index].hits
+                partitions[index].expect(byteCount: min(bulk.byteCountMax - hitByteCount, query.count << 12))
+                try await advance(index)
+                bulkCount += partitions[index].hits.count
+                partitions[index].hits = earlier + partitions[index].hits
+            }
+            guard partitions[index].wasOvertaken else { continue }
+            summary.warnings.append("Records of \(partitions[index].partition) were deleted before they could be read.")
+        }
+        summary.hasOmissions = !omissions.isEmpty || !summary.warnings.isEmpty
+        summary.warnings += warnings
+        var found = FoundRecords()
+        (found.page, found.pageRecordCount) = try await worker.run {
+            [partitions, display, summary, clock, byteCount = hitByteCount + 16 * bulkCount] in
+            bulk.page(of: partitions, byteCount: byteCount, display, summary: summary, clock: clock, $0)
+        }
+        return found
     }
 
     private mutating func find() async throws -> FoundRecords {
@@ -171,6 +206,14 @@ struct RecordScan {
     private mutating func sift(
         _ batches: [Batch], of partition: TopicPartition, _ progress: RecordSieve.Progress
     ) async throws -> RecordSieve.Progress {
+        if let bulk = query.bulk {
+            let (countMax, byteCountMax) = (query.count - bulkCount, bulk.byteCountMax - hitByteCount)
+            return try await worker.run { [sieve] budget in
+                var progress = progress
+                sieve.take(batches, &progress, countMax: countMax, byteCountMax: byteCountMax, budget: budget)
+                return progress
+            }
+        }
         let (display, filter) = (display, filter)
         let (countMax, byteCountMax) = (query.count - taken.count, Self.hitByteCountMax / 2 / partitions.count)
         let result = try await worker.run { [sieve, clock, undecoded] budget in

@@ -39,7 +39,7 @@ package struct RecordService: SubjectService {
             of: view.topic, query, registry: schemaService.registry(of: view.topic, for: account)
         ).run()
         // A page that waits for new records asks every few seconds, and learns nothing from an empty answer.
-        let revealsNothing = found.records.isEmpty && (query.conditions.isEmpty || found.scannedCount == 0)
+        let revealsNothing = found.recordCount == 0 && (query.conditions.isEmpty || found.scannedCount == 0)
         if view.topic.classification == .personal, !revealsNothing {
             let entry = PortalAction(query, of: view.topic, found, by: account, from: host)
             await audit(entry, of: view.topic, isRefresh: isRefresh)
@@ -218,7 +218,7 @@ extension PortalAction {
         (person, personID) = (account.email, "\(account.email)/\(account.createdAt.rawValue)")
         resources = ["topic:\(topic.name)"]
         detail =
-            (["environment=\(topic.environment)", "records=\(found.records.count)"] + query.conditions.map(\.name))
+            (["environment=\(topic.environment)", "records=\(found.recordCount)"] + query.conditions.map(\.name))
             .joined(separator: ", ")
     }
 }

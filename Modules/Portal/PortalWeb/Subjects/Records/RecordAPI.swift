@@ -6,6 +6,7 @@ internal import Hummingbird
 internal import NIOCore
 internal import PortalAPI
 internal import PortalService
+internal import RecordFrames
 internal import RecordSearch
 internal import Tenancy
 
@@ -24,6 +25,8 @@ struct RecordAPI: SubjectAPI {
                 host: call.host)
         }
         .offered(on: RecordPath.download(of: ":topic"), by: "record search")
+        Route(RecordEndpoints.frames, use: frames)
+            .offered(by: "topic consume", gap: "Pages show a few records at a time.")
         Route(RecordEndpoints.record) { call in
             let record = try await service.records.record(
                 of: call.path("topic"), in: call.query(.environment),
@@ -42,7 +45,26 @@ struct RecordAPI: SubjectAPI {
             let topic = try call.path("topic")
             return OK(try await service.batches.send(batch, to: topic, in: call.query(.environment), by: call.account))
         }
+        .taking(RecordFrames.mediaType) { call in
+            AuditedRequests.note(fields: [("records", "")])
+            return OK(
+                try await service.batches.send(
+                    frames: call.body, to: call.path("topic"), in: call.query(.environment), by: call.account))
+        }
         .offered(by: "topic produce", gap: "A page sends one record at a time.")
+    }
+
+    private func frames(_ call: Call) async throws -> RecordFramesReply {
+        var query = RecordQuery()
+        query.isWhole = true
+        query.count = min(try call.number(.frameCount, in: 1...Int.max) ?? .max, BulkRead.recordCountMax)
+        query.bulk = try BulkRead(
+            ranges: call.query(.offsetRanges) ?? "",
+            byteCountMax: call.number(.frameBytes, in: 1...RecordEndpoints.frameByteCountMax) ?? 1 << 20,
+            isPlain: call.choice(RecordForm.self, .recordForm) == .plain)
+        let found = try await service.records.records(
+            of: call.path("topic"), in: call.query(.environment), matching: query, for: call.account, from: call.host)
+        return RecordFramesReply(page: found.page)
     }
 
     private func records(_ call: Call) async throws -> OK<RecordList> {
@@ -59,6 +81,18 @@ struct RecordAPI: SubjectAPI {
                 items: found.records.map { RecordView($0, in: form) }, next: found.next, end: found.end,
                 scanned: found.scannedCount, remaining: found.remainingCount,
                 warnings: warnings.isEmpty ? nil : warnings, hasOmissions: found.omissions.isEmpty ? nil : true))
+    }
+}
+
+private struct RecordFramesReply: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: RecordFrames.mediaType)]
+
+    let page: [UInt8]
+
+    func response() -> Response {
+        Response(
+            status: .ok, headers: [.contentType: RecordFrames.mediaType, .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: ByteBuffer(bytes: page)))
     }
 }
 

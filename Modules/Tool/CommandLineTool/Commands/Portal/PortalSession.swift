@@ -3,6 +3,7 @@
 import Foundation
 package import HTTPCalls
 package import PortalAPI
+import RecordFrames
 import Tenancy
 import ToolRecords
 package import Transport
@@ -64,10 +65,10 @@ package struct PortalSession: Sendable {
     /// Like `success`, for a command that goes on with its other items after a refusal.
     ///
     /// - Throws: `PortalRefusal`, or a `Failure` if no other call would succeed either.
-    func attempt(_ call: any PortalRequest) async throws -> HTTPResponse {
-        let answer = try await answer(to: call)
+    func attempt(_ call: any PortalRequest, frames: [UInt8]? = nil) async throws -> HTTPResponse {
+        let answer = try await answer(to: call, frames: frames)
         if let problem = answer.problem, problem.status != 401 {
-            guard problem.code != .noSuchRoute else {
+            guard problem.code != .noSuchRoute, problem.status != 415 else {
                 throw Failure("the portal at \(url) is too old for this command", advice: [Failure.rpcPortAdvice])
             }
             throw PortalRefusal(problem: problem, retryAfterSeconds: answer.headers["retry-after"].flatMap { Int($0) })
@@ -76,7 +77,9 @@ package struct PortalSession: Sendable {
     }
 
     /// Like `attempt`, and decodes the response.
-    func ask<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Answer { try decode(await attempt(call)) }
+    func ask<Answer: Decodable>(_ call: PortalCall<Answer>, frames: [UInt8]? = nil) async throws -> Answer {
+        try decode(await attempt(call, frames: frames))
+    }
 
     func tellUnknownWords(on console: Console) {
         let words = unknownWords.all.map(\.description).joined(separator: ", ")
@@ -189,10 +192,13 @@ package struct PortalSession: Sendable {
     }
 
     /// Makes a call, and returns a refusal like any other response.
-    func answer(to call: any PortalRequest) async throws -> HTTPResponse {
+    ///
+    /// - Parameter frames: Records that take the place of a JSON body.
+    func answer(to call: any PortalRequest, frames: [UInt8]? = nil) async throws -> HTTPResponse {
         var headers = ["accept": "application/json"]
         headers["authorization"] = token.map { "Bearer \($0)" }
         if call.body != nil { headers["content-type"] = "application/json" }
+        if frames != nil { headers["content-type"] = RecordFrames.mediaType }
         let retry = call.operation.retry
         if retry.takesKey { headers["idempotency-key"] = UUID().uuidString }
         // If a request may run at most once, the refusal of its retry would hide the cause of the failure.
@@ -204,7 +210,7 @@ package struct PortalSession: Sendable {
         do {
             return try await client.send(
                 call.operation.method.name, location, headers: headers,
-                body: Array((call.body?.jsonLine ?? "").utf8), isIdempotent: mayRepeat)
+                body: frames ?? Array((call.body?.jsonLine ?? "").utf8), isIdempotent: mayRepeat)
         } catch is CancellationError {
             throw CancellationError()
         } catch let error where error is OutputClosed || error is Failure {

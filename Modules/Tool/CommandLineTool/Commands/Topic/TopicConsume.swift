@@ -153,16 +153,16 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     func run(_ portal: TeamSession, in context: CommandEnvironment) async throws {
         _ = try choose(among: await portal.partitions(of: topic))
         let printer = RecordPrinter(try form(on: context.terminal), decoder: nil, console: context.console)
-        var reader = PortalReader(
-            portal, topic: topic, form: readable ? .plain : .encoded, period: period, countMax: max ?? .max,
-            printer: printer, console: context.console)
-        reader.keyFormat = try await TopicKeys(of: topic, in: portal).format
+        let pages = PagePrinter(
+            topic: topic, keyFormat: try await TopicKeys(of: topic, in: portal).format, period: period,
+            countMax: max ?? .max, printer: printer, console: context.console)
+        var reader = PortalReader(portal, topic: topic, form: readable ? .plain : .encoded, printer: pages)
         do {
             try await reader.print(partitions?.partitions, from: start, until: end)
         } catch  where Task.isCancelled && follow {
             // Ctrl-C is how following ends.
         }
-        if reader.isIncomplete { throw Failure("some records were cut or left out") }
+        if reader.printer.isIncomplete { throw Failure("some records were cut or left out") }
     }
 
     private var start: RecordPlace { from ?? (follow ? .latest : .earliest) }
