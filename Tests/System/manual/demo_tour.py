@@ -12,6 +12,7 @@ from urllib.parse import parse_qsl, urlsplit
 import requests
 
 from harness.producer import Producer
+from harness.portal.costs import ASKS_FOR_COST
 from harness.waiting import PATIENCE, until
 
 API = "/api/v1"
@@ -64,7 +65,7 @@ class Guest:
     def open(self, path: str) -> requests.Response:
         """Waits while the portal asks to come back, as it does during its first survey of a cluster."""
         def attempt() -> list[requests.Response]:
-            answer = self.session.get(self.address + path, allow_redirects=False, timeout=PATIENCE)
+            answer = self.session.get(self.address + path, headers=ASKS_FOR_COST, allow_redirects=False, timeout=PATIENCE)
             return [] if answer.status_code == 503 else [answer]
 
         return until(attempt, f"an answer to {path}")[0]

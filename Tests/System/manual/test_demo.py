@@ -21,6 +21,7 @@ from harness.node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from harness.portal.api import PASSWORD, Account
 from harness.portal.api_world import ISSUER, new_registration
 from harness.portal.browser import LOOKS
+from harness.portal.costs import check_costs
 from harness.portal.fake_connect import SOURCE, sink
 from harness.portal.tenant_clients import answered
 from harness.portal.visitor import Visitor
@@ -415,14 +416,14 @@ def test_every_meter_has_an_amount(demo: Demo, addresses: dict[str, str]) -> Non
 
 @pytest.mark.long
 def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
-    statuses = {
-        pattern: {role: guest.open(address).status_code for role, guest in guests.items()}
-        for pattern, address in addresses.items()}
+    answers = {pattern: {role: guest.open(address) for role, guest in guests.items()} for pattern, address in addresses.items()}
+    statuses = {pattern: {role: answer.status_code for role, answer in found.items()} for pattern, found in answers.items()}
     assert len(statuses) > 150
     assert not {pattern: found for pattern, found in statuses.items() if max(found.values()) >= 500}
     unreached = {pattern: set(found.values()) for pattern, found in statuses.items() if 200 not in found.values()}
     assert unreached.keys() == CLOSED.keys() | REDIRECTS.keys(), str(unreached)
     assert {each: guests["platform administrator"].open(addresses[each]).headers["location"] for each in REDIRECTS} == REDIRECTS
+    check_costs((f"GET {pattern}", answer) for pattern, found in answers.items() for answer in found.values())
 
 
 @pytest.mark.long

@@ -32,6 +32,7 @@ from harness.portal.api_world import (
     problem,
     tenant_of,
 )
+from harness.portal.costs import ASKS_FOR_COST, check_costs
 from harness.portal.receivers import HookServer, MailServer
 from harness.waiting import PATIENCE, until
 
@@ -65,7 +66,7 @@ def call_routes(world, only_forbidden=False):
                     if parameter["in"] == "path":
                         name = parameter["name"]
                         real = real.replace(f"{{{name}}}", str(world.thing(name, path, actor)))
-                answer = account.call(method.upper(), real, body_of(document, operation, world))
+                answer = account.call(method.upper(), real, body_of(document, operation, world), headers=ASKS_FOR_COST)
                 calls.append((actor, method.upper(), path, operation, answer))
                 if method != "get" and answer.ok:
                     world.known.clear()
@@ -104,6 +105,11 @@ def test_every_route_refuses_those_whom_it_does_not_name(world):
 @pytest.mark.long
 def test_every_route_is_for_those_whom_it_names(world, calls):
     check_rights(world, calls)
+
+
+@pytest.mark.long
+def test_every_route_keeps_its_budget(calls):
+    check_costs((f"{method} /api/v1{path}", answer) for _, method, path, _, answer in calls)
 
 
 def test_every_tool_of_agents_is_for_those_whom_its_route_names(world):

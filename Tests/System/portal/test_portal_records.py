@@ -248,6 +248,13 @@ def test_a_test_record_follows_its_key(portal):
     assert [send(key=f"order-{number}", isTombstone=True).json()["partition"] for number in (7, 8, 9)] == [2, 2, 2]
     assert send(key="order-7", value="open", partition=1).json()["partition"] == 1
     assert problem(send(value="open", partition=3), 422)["field"] == "partition"
+    assert [send(value="open").json()["partition"] for _ in range(2)] == [0, 0]
+    # The portal keeps its producer, which has to notice what an operator changes.
+    portal.node.myelin("topic", "alter", team.topic, "--partitions", "4", "--yes")
+    assert send(value="open", partition=3).json() == {"partition": 3, "offset": 0}
+    assert send(key="17", value="open", partition=3).json() == {"partition": 3, "offset": 1}
+    portal.node.myelin("topic", "alter", team.topic, "--set", "myelin.key.format=long", "--yes")
+    assert problem(send(key="order-7", value="open"), 422)["field"] == "key"
 
 
 @pytest.mark.long

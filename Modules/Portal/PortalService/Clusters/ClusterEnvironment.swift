@@ -25,6 +25,7 @@ package final class ClusterEnvironment: Sendable {
     let monitor: HealthMonitor
     let memory: ClusterMemory
     let surveys = Surveys()
+    let singleSender = SingleSender()
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool
@@ -89,6 +90,7 @@ package final class ClusterEnvironment: Sendable {
 
     package func close() async {
         await surveys.stop()
+        await singleSender.close()
         await client.close()
         await admin.close()
     }

@@ -4,27 +4,29 @@ internal import RowStore
 internal import Synchronization
 internal import Tenancy
 
-/// The rows that reads have found by their ids since any row has last changed. A request asks for the same few rows
-/// again and again, and decoding one costs more than the rest of its check.
+/// The answers to small questions that reads have asked since any row has last changed. A request asks for the same few
+/// rows again and again, and decoding one costs more than the rest of its check.
 final class DecodedRows: Sendable {
-    private static let countMax = 256
+    /// An empty answer counts as a row.
+    private static let rowCountMax = 256
+    private static let answerRowCountMax = 16
 
-    /// A nil value says that there is no such row.
-    private let state = Mutex<(mark: TableMark?, rows: [RowKey: (any Row)?])>((nil, [:]))
+    private let state = Mutex<(mark: TableMark?, rowCount: Int, answers: [[String]: any Sendable])>((nil, 0, [:]))
 
-    /// - Parameter mark: That of the snapshot in which `decode` looks.
-    func row<R: Row>(_ id: String, at mark: TableMark, decode: () throws -> R?) rethrows -> R? {
-        let key = RowKey(kind: R.kind, id: id)
-        switch state.withLock({ $0.mark == mark ? $0.rows[key] : nil }) {
-        case .some(nil): return nil
-        case .some(let row as R): return row
-        default: break
-        }
-        let row = try decode()
+    /// - Parameters:
+    ///   - question: All that the answer depends on, besides the type of the rows.
+    ///   - mark: That of the snapshot in which `decode` looks.
+    func rows<R: Row>(_ question: [String], at mark: TableMark, decode: () throws -> [R]) rethrows -> [R] {
+        let key = [R.kind] + question
+        let known = state.withLock { $0.mark == mark ? $0.answers[key] : nil }
+        if let known, type(of: known) == [R].self, let rows = known as? [R] { return rows }
+        let rows = try decode()
+        guard rows.count <= Self.answerRowCountMax else { return rows }
         state.withLock { state in
-            if state.mark != mark || state.rows.count >= Self.countMax { state = (mark, [:]) }
-            state.rows[key] = .some(row)
+            if state.mark != mark || state.rowCount >= Self.rowCountMax { state = (mark, 0, [:]) }
+            state.answers[key] = rows
+            state.rowCount += max(1, rows.count)
         }
-        return row
+        return rows
     }
 }

@@ -188,19 +188,19 @@ package struct StoredRows: WalkableRows {
     var decoded: DecodedRows?
 
     package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? {
-        func decode() throws -> R? { try rows.document(R.kind, id).map { try Self.decode(type, $0) } }
-        guard let decoded else { return try decode() }
-        return try decoded.row(id, at: rows.mark, decode: decode)
+        try remembered(type, [id]) { try rows.document(R.kind, id).map { [$0] } ?? [] }.first
     }
 
     package func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
-        try rows.documents(R.kind, where: member, is: value).map { try Self.decode(type, $0) }
+        try remembered(type, [member, value]) { try rows.documents(R.kind, where: member, is: value) }
     }
 
     package func all<R: Row>(
         _ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int
     ) throws -> [R] {
-        try rows.documents(R.kind, matching: values, atMost: count).map { try Self.decode(type, $0) }
+        var question = ["\(count)", "", ""]
+        for (member, value) in values { question += [member, value] }
+        return try remembered(type, question) { try rows.documents(R.kind, matching: values, atMost: count) }
     }
 
     package func ids(
@@ -225,6 +225,14 @@ package struct StoredRows: WalkableRows {
     /// - Parameter ids: Nil for all rows of the type.
     package func find<R: Row>(_ type: R.Type, among ids: Set<String>?) throws -> [R] {
         try ids?.sorted().compactMap { try find(type, $0) } ?? page(type, atMost: .max)
+    }
+
+    /// - Parameter question: Tells the answer from others. Each caller's has another length.
+    private func remembered<R: Row>(_ type: R.Type, _ question: [String], documents: () throws -> [String]) throws
+        -> [R]
+    {
+        func decode() throws -> [R] { try documents().map { try Self.decode(type, $0) } }
+        return try decoded?.rows(question, at: rows.mark, decode: decode) ?? decode()
     }
 
     private static func decode<R: Row>(_ type: R.Type, _ document: String) throws -> R {

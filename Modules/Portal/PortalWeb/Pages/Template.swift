@@ -4,9 +4,10 @@ internal import Mustache
 
 /// A Mustache template, which is a part of the program.
 package struct Template: Sendable {
+    static let cell = Template("cell", PackageResources.cell_mustache)
     /// The templates that belong to no subject.
     package static let shared = [
-        Template("cell", PackageResources.cell_mustache),
+        cell,
         Template("field", PackageResources.field_mustache),
         Template("legend", PackageResources.legend_mustache),
         Template("icon", PackageResources.icon_mustache),

@@ -17,7 +17,7 @@ final class TemplateValue: MustacheParent, CustomStringConvertible {
         let type = type(of: value)
         if type == String.self || type == Bool.self { return value }
         if type == String?.self { return value as? String }
-        if type == TableView.Cell.self { return TemplateValue(value) }
+        if type == TableView.Cell.self || type == TableView.Row.self { return TemplateValue(value) }
         let mirror = Mirror(reflecting: value)
         return switch mirror.displayStyle {
         case .optional: mirror.children.first.flatMap { wrapping($0.value) }
@@ -29,6 +29,7 @@ final class TemplateValue: MustacheParent, CustomStringConvertible {
 
     private static func members(of value: Any) -> [String: Any] {
         if type(of: value) == TableView.Cell.self, let cell = value as? TableView.Cell { return cell.templateMembers }
+        if type(of: value) == TableView.Row.self, let row = value as? TableView.Row { return ["html": row.html] }
         let children = Mirror(reflecting: value).children
         var members = [String: Any](minimumCapacity: children.count)
         for child in children {

@@ -37,6 +37,7 @@ package struct PortalSite: Sendable {
         let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: SecurityHeaders())
         router.add(middleware: RequestEnds(proxies: proxies, address: address, usesTLS: tls != nil))
+        router.add(middleware: RequestScopes())
         router.add(middleware: AuditedRequests(service: service))
         router.add(middleware: LateResponses(service: service))
         router.add(middleware: CurrentRows(service: service))

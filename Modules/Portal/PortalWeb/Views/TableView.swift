@@ -39,10 +39,6 @@ package struct TableView: PageContent {
         package let drawing: String?
         /// Whether it has only its content, which spares the template the other look-ups.
         package let isPlain: Bool
-        package fileprivate(set) var isFirst = false
-        package fileprivate(set) var isFigure = false
-        /// A narrow window shows it beside the cell.
-        package fileprivate(set) var columnCaption = ""
 
         package init(
             _ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false,
@@ -60,6 +56,8 @@ package struct TableView: PageContent {
 
     package struct Row: Sendable {
         package let cells: [Cell]
+        /// The cells. A template would look up seven names for each, and most have only a text.
+        let html: String
     }
 
     package static let rowCountMax = 200
@@ -74,8 +72,12 @@ package struct TableView: PageContent {
     package init?(columns: [Column], rows: [[Cell]], sum: [String]? = nil) {
         guard !rows.isEmpty else { return nil }
         heads = columns
-        self.rows = rows.prefix(Self.rowCountMax).map { Row($0, under: columns) }
-        foot = sum.map { Row($0.map { Cell($0) }, under: columns) }
+        // A narrow window shows the column's caption beside the cell.
+        let starts = columns.map {
+            "<td\($0.isFigure ? " class=\"n\"" : "") data-caption=\"\(TemplateLanguage.page.escapeText($0.caption))\">"
+        }
+        self.rows = rows.prefix(Self.rowCountMax).map { Row($0, after: starts) }
+        foot = sum.map { Row($0.map { Cell($0) }, after: starts) }
         omission =
             rows.count > Self.rowCountMax
             ? "These are the first \(Self.rowCountMax) of \(Wording.count(rows.count, "row"))." : nil
@@ -91,10 +93,7 @@ extension TableView.Cell {
     /// A page has hundreds of cells, and reflecting them would take a quarter of its time. A missing part is `false`,
     /// so that Mustache does not search the enclosing views for it.
     var templateMembers: [String: Any] {
-        var members: [String: Any] = [
-            "content": content, "isPlain": isPlain, "isFirst": isFirst, "isFigure": isFigure,
-            "columnCaption": columnCaption,
-        ]
+        var members: [String: Any] = ["content": content, "isPlain": isPlain]
         guard !isPlain else { return members }
         func add(_ name: String, _ value: Any?) { members[name] = value.flatMap(TemplateValue.wrapping) ?? false }
         add("note", note)
@@ -109,11 +108,15 @@ extension TableView.Cell {
 }
 
 extension TableView.Row {
-    fileprivate init(_ cells: [TableView.Cell], under columns: [TableView.Column]) {
-        self.cells = zip(cells, columns).enumerated().map { index, pair in
-            var cell = pair.0
-            (cell.isFirst, cell.isFigure, cell.columnCaption) = (index == 0, pair.1.isFigure, pair.1.caption)
-            return cell
+    /// - Parameter starts: The opening tag of each column's cells.
+    fileprivate init(_ cells: [TableView.Cell], after starts: [String]) {
+        var html = ""
+        for (cell, start) in zip(cells, starts) {
+            let inside =
+                cell.isPlain
+                ? "<bdi>\(TemplateLanguage.page.escapeText(cell.content))</bdi>" : Template.cell.render(cell)
+            html += html.isEmpty ? "<th scope=\"row\">\(inside)</th>\n" : "\(start)\(inside)</td>\n"
         }
+        (self.cells, self.html) = (cells, html)
     }
 }

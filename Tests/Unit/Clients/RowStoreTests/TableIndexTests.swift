@@ -3,6 +3,7 @@
 import Foundation
 import Primitives
 import RowStore
+import Synchronization
 import Testing
 
 /// The file alone, told what a topic has.
@@ -58,6 +59,32 @@ struct TableIndexTests {
             try await index.clear()
             try await index.apply(rows, upTo: Offset(6), isComplete: true, at: Timestamp(Self.hour))
             #expect(try await changed() == nil)
+        }
+    }
+
+    @Test("the reads of a request share one transaction, and see each write that has ended before them")
+    func sharedSnapshot() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let transactionCount = Mutex(0)
+            let note: @Sendable (Bool) -> Void = { begins in transactionCount.withLock { $0 += begins ? 1 : 0 } }
+            try await SnapshotPool.$noteRead.withValue(note) {
+                for _ in 0..<3 { #expect(try await ids(index) == ["a", "b", "c"]) }
+                #expect(transactionCount.withLock { $0 } == 1)
+                // These readers hold the snapshot at any moment of a write.
+                let readers = (0..<3).map { _ in Task { while true { _ = try await ids(index); await Task.yield() } } }
+                for offset in Int64(3)..<100 {
+                    let row = Self.row("a", #"{"size":\#(offset)}"#, at: offset)
+                    try await index.apply([row], upTo: Offset(offset + 1), isComplete: true, at: Timestamp(Self.hour))
+                    #expect(try await index.read { try $0.position() } == offset + 1)
+                }
+                for reader in readers {
+                    reader.cancel()
+                    _ = await reader.result
+                }
+                try await index.clear()
+                #expect(try await ids(index) == nil)
+            }
         }
     }
 

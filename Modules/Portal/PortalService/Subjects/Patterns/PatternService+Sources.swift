@@ -77,7 +77,7 @@ extension PatternService {
             var texts: [String: String] = [:]
             for (role, topic) in project.sources {
                 do {
-                    guard let latest = try await registry.subject(.value, of: topic, recent: 1).recent.first else {
+                    guard let latest = try await registry.latest(.value, of: topic) else {
                         continue
                     }
                     if case .avro(let avro) = try await registry.parseOwn(latest) {

@@ -8,7 +8,7 @@ internal import RecordSearch
 ///
 /// The counts include transaction markers, aborted records and the gaps of compaction.
 struct OffsetEstimate: Sendable {
-    /// Bounds the brokers' work, which is one look-up for each partition and step.
+    /// Bounds the brokers' work, which is up to one look-up for each partition and step.
     private static let lookupCountMax = 2_400
     private static let stepCountMin = 8
     private static let concurrentRequestCountMax = 8
@@ -43,7 +43,19 @@ struct OffsetEstimate: Sendable {
         return histogram
     }
 
+    /// The sums never fall, so all times between two with the same sum have it too. It halves the other periods.
     private func offsetSums(at times: [Timestamp]) async throws -> [Int64] {
+        var sums = [Int64?](repeating: nil, count: times.count)
+        var asked = [0, times.count - 1]
+        while !asked.isEmpty {
+            for (index, sum) in zip(asked, try await lookUpSums(at: asked.map { times[$0] })) { sums[index] = sum }
+            let known = sums.indices.filter { sums[$0] != nil }
+            asked = zip(known, known.dropFirst()).filter { $1 - $0 > 1 && sums[$0] != sums[$1] }.map { ($0 + $1) / 2 }
+        }
+        return sums.reduce(into: []) { $0.append($1 ?? $0.last ?? 0) }
+    }
+
+    private func lookUpSums(at times: [Timestamp]) async throws -> [Int64] {
         try await withThrowingTaskGroup(of: (index: Int, sum: Int64).self) { group in
             var sums = [Int64](repeating: 0, count: times.count)
             for (index, time) in times.enumerated() {

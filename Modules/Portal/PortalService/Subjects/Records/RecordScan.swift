@@ -102,10 +102,8 @@ struct RecordScan {
     private mutating func find() async throws -> FoundRecords {
         let (environment, topic) = (registry.environment, topic)
         async let keyFormat = environment.keyFormat(of: topic)
-        let (highWatermarks, bounds) = try await registry.environment.within(.question) {
-            [topic, query, registry] in
-            let highWatermarks = try await ScanBounds.highWatermarks(of: topic.name, query, in: registry.environment)
-            return (highWatermarks, try await ScanBounds(of: topic.name, query, in: registry.environment))
+        let (highWatermarks, bounds) = try await environment.within(.question) { [query] in
+            try await ScanBounds.afterHighWatermarks(of: topic.name, query, in: environment)
         }
         warnings = bounds.warnings
         sieve.schemas.keyFormat = await keyFormat

@@ -61,9 +61,7 @@ extension RecordService {
             var schemas: [RecordPart: WritingSchema] = [:]
             guard try await registry.environment.schemas.hasRegistry() else { return schemas }
             for part in RecordPart.allCases {
-                guard let version = try await registry.subject(part, of: topic.name, recent: 1).recent.first else {
-                    continue
-                }
+                guard let version = try await registry.latest(part, of: topic.name) else { continue }
                 schemas[part] = WritingSchema(
                     version: version, schema: try await registry.parseOwn(version), readAt: clock.now)
             }
@@ -100,7 +98,8 @@ extension RecordService {
             throw TenancyRefusal.invalid(field: "value", rule, validValue: "")
         }
         let schemas = try await writingSchemas(of: topic, for: account)
-        let keyFormat = try await self.environment(topic.environment).keyFormat(of: topic)
+        let cluster = try self.environment(topic.environment)
+        let keyFormat = await cluster.keyFormat(of: topic)
         func bytes(_ text: String?, _ part: RecordPart) async throws -> SharedBytes? {
             if let text, part == .key, keyFormat.isBinary {
                 guard let key = keyFormat.key(from: text) else {
@@ -117,7 +116,7 @@ extension RecordService {
             topic: name, partition: try await partition(for: new, in: view, by: account).map { PartitionIndex($0) },
             key: try await bytes(new.key, .key), value: try await bytes(new.value, .value),
             headers: headers.map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
-        let position = try await self.environment(topic.environment).produce(record)
+        let position = try await cluster.singleSender.send(record, in: cluster)
         return SentRecord(partition: position.partition.partition.rawValue, offset: position.offset?.rawValue ?? -1)
     }
 
@@ -131,24 +130,6 @@ extension RecordService {
         let scan = RecordScan(
             of: view.topic, query, registry: try schemaService.registry(of: view.topic, for: account))
         return try await scan.run().records.first?.partition
-    }
-}
-
-extension ClusterEnvironment {
-    fileprivate func produce(_ record: ProducerRecord) async throws -> RecordPosition {
-        let settings = try await producerSettings(for: record.topic, partitions: record.partition.map { [$0] } ?? [])
-        let producer = Producer(client, settings: settings)
-        do throws(ClientError) {
-            let position = try await producer.produce(record)
-            await producer.close()
-            return position
-        } catch {
-            await producer.abandon()
-            guard case .refused = error.reason, !error.isRetriable else { throw error }
-            throw TenancyRefusal.invalid(
-                field: "value", "was refused by the broker: \(error.invalidRecords[0] ?? error.message)", validValue: ""
-            )
-        }
     }
 }
 

@@ -119,15 +119,15 @@ package struct RecordService: SubjectService {
     private func committedEnd(of name: String, _ query: RecordQuery, in cluster: ClusterEnvironment) async throws
         -> ScanPosition
     {
-        let highWatermarks = try await ScanBounds.highWatermarks(of: name, query, in: cluster)
+        var (highWatermarks, bounds) = try await ScanBounds.afterHighWatermarks(of: name, query, in: cluster)
         let deadline = clock.end(of: .question)
         while true {
-            let bounds = try await ScanBounds(of: name, query, in: cluster)
             guard let transaction = bounds.openTransaction(below: highWatermarks) else { return bounds.end }
             guard clock.uptime < deadline else {
                 throw Self.refusalOfDownload(because: "\(transaction) Download them when it has ended")
             }
             try await clock.sleep(for: Self.transactionPause)
+            bounds = try await ScanBounds(of: name, query, in: cluster)
         }
     }
 

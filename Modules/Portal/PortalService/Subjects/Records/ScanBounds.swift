@@ -22,9 +22,14 @@ package struct ScanBounds: Sendable {
     private(set) var openEnds: [(partition: TopicPartition, offset: Offset)] = []
 
     package init(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment) async throws {
+        let patience = environment.clock.milliseconds(of: .question)
+        let all = try await environment.client.partitions(of: topic, withinMilliseconds: patience)
+        try await self.init(among: all, query, in: environment)
+    }
+
+    private init(among all: [TopicPartition], _ query: RecordQuery, in environment: ClusterEnvironment) async throws {
         let (client, patience) = (environment.client, environment.clock.milliseconds(of: .question))
         let (cursor, after) = (try Self.position(query.cursor, "cursor"), try Self.position(query.after, "after"))
-        let all = try await client.partitions(of: topic, withinMilliseconds: patience)
         let partitions = try Self.partitions(of: query, among: all)
         partitionCount = all.count
         if query.partition == nil, partitions.count < all.count {
@@ -79,13 +84,15 @@ package struct ScanBounds: Sendable {
             + "\(first.partition.partition)\(others). They appear when it ends, and 'myelin txn list' names it."
     }
 
-    static func highWatermarks(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment) async throws
-        -> [TopicPartition: Offset]
+    /// The bounds, and the high watermarks from just before them.
+    static func afterHighWatermarks(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment)
+        async throws -> (highWatermarks: [TopicPartition: Offset], bounds: ScanBounds)
     {
         let (client, patience) = (environment.client, environment.clock.milliseconds(of: .question))
         let all = try await client.partitions(of: topic, withinMilliseconds: patience)
-        return try await client.offsets(
+        let highWatermarks = try await client.offsets(
             of: partitions(of: query, among: all), at: .latest, withinMilliseconds: patience)
+        return (highWatermarks, try await ScanBounds(among: all, query, in: environment))
     }
 
     private static func partitions(of query: RecordQuery, among all: [TopicPartition]) throws -> [TopicPartition] {

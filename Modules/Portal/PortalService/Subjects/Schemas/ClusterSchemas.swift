@@ -57,6 +57,7 @@ package struct ClusterSchemas: ClusterPart {
 
     /// False if the cluster has never stored a schema.
     package func hasRegistry() async throws -> Bool {
+        if case let health = health, health.answers, health.info.registryOffset ?? .zero > .zero { return true }
         do throws(RPCError) {
             _ = try await admin.describeTopic(RegistryRecord.topic)
             return true

@@ -59,7 +59,7 @@ extension SchemaService {
     ) async throws -> SchemaDefinition {
         if let schema, rules == nil { return schema }
         let topic = try await topicForSchemaChange(name, in: environment, by: account)
-        let latest = try await registry(of: topic, for: account).subject(part, of: name, recent: 1).recent.first
+        let latest = try await registry(of: topic, for: account).latest(part, of: name)
         guard var proposal = schema ?? latest?.definition else {
             throw TenancyRefusal.invalid(field: "schema", "is needed, because the topic has none", validValue: "")
         }

@@ -60,6 +60,19 @@ package struct VisibleRegistry: Sendable {
         return TopicSubject(part: part, name: name, level: level, numbers: numbers, recent: recent)
     }
 
+    /// Nil if the part has no schema.
+    package func latest(_ part: RecordPart, of topic: String) async throws -> SchemaVersion? {
+        try environment.requireAnswers()
+        let key = VersionKey(part.subject(of: topic), SchemaVersion.latest)
+        let stored: SchemaVersion
+        do {
+            stored = try await storedVersion(key, includingDeleted: false)
+        } catch let refusal as RegistryRefusal where refusal.status == 404 {
+            return nil
+        }
+        return try await shown(stored)
+    }
+
     /// The subjects whose names begin with that of a tenant of the account; all for a platform administrator.
     package func ownSubjects() async throws -> [SubjectName] {
         try environment.requireAnswers()
@@ -87,8 +100,11 @@ package struct VisibleRegistry: Sendable {
     /// A version as the account may see it. Only the topic's team, and teams that write it or read it in full, get the
     /// keys inside masked objects.
     package func version(_ key: VersionKey, includingDeleted: Bool = false) async throws -> SchemaVersion {
-        let version = try await storedVersion(key, includingDeleted: includingDeleted)
-        return SchemaVersion(
+        try await shown(storedVersion(key, includingDeleted: includingDeleted))
+    }
+
+    private func shown(_ version: SchemaVersion) async throws -> SchemaVersion {
+        SchemaVersion(
             version.key, id: version.id, try await shownDefinition(of: version), isDeleted: version.isDeleted,
             timestamp: version.timestamp)
     }
@@ -148,7 +164,7 @@ package struct VisibleRegistry: Sendable {
         guard !topic.maskedFields.isEmpty else { return [] }
         var fields: [[String]] = []
         for part in RecordPart.allCases {
-            guard let latest = try await subject(part, of: topic.name, recent: 1).recent.first else {
+            guard let latest = try await latest(part, of: topic.name) else {
                 if part == .value { return [] }
                 continue
             }

@@ -61,8 +61,10 @@ extension ClusterTopics {
     /// heard of must not lose its grants.
     func sightings(of topics: [String]) async throws -> [String: TopicSighting] {
         var sightings: [String: TopicSighting] = [:]
-        for outcome in try await admin.alterTopics(topics.map { name in .with { $0.name = name } }, validateOnly: true)
-        where outcome.error?.code != .notFound {
+        let askedAt = clock.uptime
+        let outcomes = try await admin.alterTopics(topics.map { name in .with { $0.name = name } }, validateOnly: true)
+        RequestScope.current?.note(outcomes, in: cluster, askedAt: askedAt)
+        for outcome in outcomes where outcome.error?.code != .notFound {
             let settings = Dictionary(outcome.configs)
             sightings[outcome.name] = TopicSighting(
                 id: try outcome.checked().topicID, owner: settings["myelin.owner"], settings: settings)

@@ -136,7 +136,7 @@ extension ProductPages {
         do {
             let registry = try service.schemas.registry(of: topic, for: account)
             let latest = try await registry.environment.schemas.askRegistry {
-                try await registry.subject(.value, of: topic.name, recent: 1).recent.first
+                try await registry.latest(.value, of: topic.name)
             }
             if let latest {
                 view.schema = try await SchemaTextView.of(

@@ -63,7 +63,7 @@ extension SchemaPages {
         let (topic, part) = try await subjectToChange(visit)
         let registry = try service.schemas.registry(of: topic, for: visit.account)
         var definition = SchemaDefinition(.avro, Self.exampleSchema)
-        if let latest = try await registry.subject(part, of: topic.name, recent: 1).recent.first {
+        if let latest = try await registry.latest(part, of: topic.name) {
             definition = latest.definition
             definition.text = latest.definition.readableText
         } else if part == .value, let page = try await inferredProposal(for: topic, visit) {

@@ -128,9 +128,8 @@ struct SchemaPages: SubjectPages {
         var panel = SchemaPanel()
         let topic = view.topic
         for part in RecordPart.allCases {
-            let subject = try await registry.subject(part, of: topic.name, recent: 1)
-            guard let latest = subject.recent.first else {
-                if part == .value { panel.noSchema = noSchema(subject, view) }
+            guard let latest = try await registry.latest(part, of: topic.name) else {
+                if part == .value { panel.noSchema = noSchema(part, view) }
                 continue
             }
             // A topic that was found in the cluster has no known time of creation.
@@ -148,10 +147,10 @@ struct SchemaPages: SubjectPages {
         return panel
     }
 
-    private func noSchema(_ subject: TopicSubject, _ view: TopicView) -> NoSchemaView {
+    private func noSchema(_ part: RecordPart, _ view: TopicView) -> NoSchemaView {
         NoSchemaView(
-            subject: subject.name.rawValue,
-            addHref: view.mayEditSchemas ? href(subject.part, of: view.topic, SchemaPath.change) : nil,
+            subject: part.subject(of: view.topic.name).rawValue,
+            addHref: view.mayEditSchemas ? href(part, of: view.topic, SchemaPath.change) : nil,
             isMirror: view.mirror != nil, isStorage: view.storage != nil)
     }
 
@@ -164,7 +163,7 @@ struct SchemaPages: SubjectPages {
         page.promises = view.promises(subject)
         offerChanges(of: part, in: view, on: &page)
         if subject.numbers.isEmpty {
-            page.noSchema = noSchema(subject, view)
+            page.noSchema = noSchema(part, view)
         } else {
             try await addVersions(subject.numbers, to: &page, of: topic, from: registry, visit)
             let unmatched = try await registry.unmatchedMasks(of: topic)

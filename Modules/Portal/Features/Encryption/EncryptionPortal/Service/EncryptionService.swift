@@ -91,7 +91,7 @@ struct EncryptionService: SubjectService {
 
     private func latest(of topic: OwnedTopic, for account: Account) async throws -> SchemaEncryption {
         let visible = try schemaService.registry(of: topic, for: account)
-        guard let version = try await visible.subject(.value, of: topic.name, recent: 1).recent.first else {
+        guard let version = try await visible.latest(.value, of: topic.name) else {
             throw TenancyRefusal.conflict(.wrongState, "the values of '\(topic.name)' need a schema first")
         }
         do {

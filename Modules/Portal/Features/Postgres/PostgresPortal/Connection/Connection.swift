@@ -65,7 +65,7 @@ final class Connection: @unchecked Sendable {
                     .programLimitExceeded,
                     "a message has \(header.bodyByteCount) bytes, and the limit is \(limits.messageByteCountMax)")
             }
-            try await answer(try ClientMessage(header, body: body))
+            _ = try await RequestScope.serving { try await answer(try ClientMessage(header, body: body)) }
         } catch let error where !(error is ClientSocket.Fault) {
             let refusal = PostgresError(error, logger: service.logger)
             guard !refusal.isFatal else { throw refusal }
