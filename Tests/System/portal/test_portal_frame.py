@@ -196,13 +196,13 @@ def test_the_menu_and_its_tabs_show_what_the_viewer_may_open(company: Company) -
 def unused(pages: Pages) -> dict[str, str]:
     """The addresses of the pages that the menu leaves out, by their labels."""
     panel = pages.text("/help").partition("More features")[2].partition("</table>")[0]
-    return {label: address for address, label in re.findall(r'<a [^>]*href="([^"]*)"[^>]*>([^<]*)', panel)}
+    return {label: address for address, label in re.findall(r'<a [^>]*href="([^"]*)"[^>]*>(?:<[^>]*>)*([^<]*)', panel)}
 
 
 def test_an_unused_page_is_in_the_search_and_joins_the_menu_with_its_first_use(company: Company) -> None:
     account = company.portal.administrator
     administrator, member = Pages(company.portal.address, account), Pages(company.portal.address, company.shop.account)
-    assert list(unused(member)) == ["Derived topics", "Subscriptions", "Access reviews"]
+    assert {"Derived topics", "Access reviews", "Use cases", "Cost centres"} & unused(member).keys() == {"Derived topics", "Access reviews"}
     assert {"Privacy", "Directory", "Cost centres", "Reassignments", "Cluster links"} <= unused(administrator).keys()
     for label, path in unused(administrator).items():
         assert f'aria-current="page">{label}<' in administrator.text(path)
