@@ -59,6 +59,7 @@ package final class SelfService: Sendable {
     package let termsChanges: TermsChangeService
     package let tier: TierService
     package let topics: TopicService
+    package let transfers: TransferService
     package let trials: TrialService
     package let usage: UsageService
     package let webhooks: WebhookService
@@ -142,13 +143,16 @@ package final class SelfService: Sendable {
         flink = FlinkService(
             context: context, applicationService: applications, inferenceService: inference, recordService: records)
         groups = GroupService(context: context, recordService: records, topicService: topics)
+        transfers = TransferService(
+            context: context, batchService: batches, groupService: groups, protectionService: protection,
+            recordService: records)
         handovers = HandoverService(
             context: context, applicationService: applications, productService: products, tenantService: tenants,
             termsService: terms, topicService: topics)
         lake = LakeService(
             context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess,
             queryMeter: QueryMeter(in: environments[0].dataDirectory, logger: logger))
-        lineage = LineageService(context: context, regionService: regions, topicService: topics)
+        lineage = LineageService(context: context, recordService: records, regionService: regions, topicService: topics)
         map = MapService(context: context, lineageService: lineage)
         notices = NoticeService(context: context)
         trials = TrialService(context: context, recordService: records, schemaService: schemas)

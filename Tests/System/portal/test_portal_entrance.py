@@ -42,7 +42,8 @@ RELEASED_PAGES = """
     /topics/:topic/edit /topics/:topic/erasure /topics/:topic/groups /topics/:topic/lineage
     /topics/:topic/objectives /topics/:topic/promotion /topics/:topic/records
     /topics/:topic/records/:partition/:offset /topics/:topic/records/download /topics/:topic/records/new
-    /topics/:topic/schemas/:part /topics/:topic/schemas/:part/change /topics/:topic/schemas/:part/rules
+    /topics/:topic/records/:partition/:offset/edit /topics/:topic/records/copy /topics/:topic/records/trace
+    /groups/:group/dead-letter /topics/:topic/schemas/:part /topics/:topic/schemas/:part/change /topics/:topic/schemas/:part/rules
     /topics/:topic/table /topics/new /use-cases /use-cases/:name /use-cases/:name/edit /use-cases/new
 """.split()
 ANN, OMAR = "ann@fernhill.example", "omar@fernhill.example"

@@ -15,6 +15,7 @@ from confluent_kafka import Consumer, TopicPartition
 from harness.portal import command_line
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered, values
+from harness.producer import Producer
 from harness.protocol import wire
 from harness.waiting import PATIENCE, briefly, until
 
@@ -164,6 +165,7 @@ def test_the_portal_takes_every_reset_of_the_tool(portal, company):
     assert "is a classic group" in refusal(409, type="share")["detail"]
     for selection in ([], *([{"topic": own, "partitions": each}] for each in ([], [-1], [3])), [{"topic": company.shop.topic("closed")}]):
         assert refusal(422, selection=selection)["field"] == "selection"
+    assert "could mean '2026-03-01T12:00:00Z'" in refusal(422, to="1772366400000")["detail"]
     assert reset("--to", "current") == [2, 3, 2]
     single = f"{team.name}.single"
     assert reset_offsets(portal, team, single, "--yes", "--to", "1", "--topic", f"{own}:0") == [1]
@@ -204,6 +206,68 @@ def test_a_skip_shows_the_masked_record_waits_for_the_consumers_and_passes_only_
     assert team.get(f"groups/{group}")["partitions"][0]["committed"] == 3
 
 
+@pytest.mark.long
+def test_a_group_is_moved_over_a_gap_and_its_record_to_dead_letters(portal, browser):
+    team = Team(portal, "stuck")
+    topic, job = team.topic("orders", maskedFields=["email"]), team.application("job")
+    producer = Producer(job.config | {"transactional.id": f"{team.name}.till"})
+    producer.init_transactions(PATIENCE)
+    for end in (producer.abort_transaction, producer.commit_transaction):
+        producer.begin_transaction()
+        producer.produce(topic, json.dumps({"email": ADDRESS}), headers={"trace": "t1"})
+        producer.flush(PATIENCE)
+        end(PATIENCE)
+    group = commit(job, "billing", {topic: 0})
+    page = f"groups/{group}?topic={topic}&partition=0"
+    browser.sign_in(team.account)
+    browser.visit(page)
+    browser.click("=Move to this record")
+    browser.click("=Move the offsets")
+    assert team.get(f"groups/{group}")["partitions"][0]["committed"] == 2
+
+    with closing(Consumer(job.config | {"group.id": group, "enable.auto.commit": False})) as consumer:
+        consumer.subscribe([topic])
+        until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
+        browser.visit(page)
+        browser.examine("next-record-actions")
+        browser.click("=Move to dead letters")
+        browser.click(f"=Create {topic}.dlt")
+        assert "Waiting for the consumers to stop" in browser.text()
+        assert not team.get(f"topics/{topic}.dlt/records")["items"]
+    until(lambda: "offset 2 of partition 0" in browser.text())
+    browser.examine("dead-letter-move")
+    browser.click("=Move the record")
+    assert "Start the consumers again" in browser.text()
+    (letter,) = team.get(f"topics/{topic}.dlt/dead-letters")["items"]
+    assert (letter["originalTopic"], letter["originalOffset"]) == (topic, 2) and ADDRESS not in letter["value"]
+    (stored,) = job.read(f"{topic}.dlt", 1, "letters", partition=0)
+    assert ADDRESS in stored.value().decode() and ("trace", b"t1") in stored.headers()
+
+
+def test_a_move_to_dead_letters_can_be_repeated_and_the_letter_returns_edited(portal):
+    team = Team(portal, "again")
+    topic, job = team.topic("orders"), team.application("job")
+    letters, small = team.topic("orders-dlq"), team.topic("small", settings={"max.message.bytes": "100"})
+    assert not job.write(topic, values(3))
+    group = commit(job, "billing", {topic: 1})
+    path, move = f"groups/{group}/dead-letters", {"topic": topic, "partition": 0, "offset": 1}
+    assert "was not stored" in answered(team.account.post(path, move | {"deadLetterTopic": small}), 409)["detail"]
+    command = "dead-letter", "move", group, "--topic", f"{topic}:0", "--yes"
+    assert tool(portal, team, *command) == move | {"deadLetterTopic": letters, "dryRun": False}
+    assert answered(team.account.post(path, move), 409)["type"].endswith(":outdated")
+    # This is the state after a failure between the letter and the offset.
+    assert reset_offsets(portal, team, group, "--to", "1", "--yes") == [1]
+    answered(team.account.post(path, move))
+    assert team.get(f"groups/{group}")["partitions"][0]["committed"] == 2
+    assert [letter["value"] for letter in team.get(f"topics/{letters}/dead-letters")["items"]] == ["record 1"]
+
+    resend = f"topics/{letters}/records/0/0/resend"
+    assert answered(team.account.post(resend, {"value": "repaired"}), 201) == {"topic": topic}
+    assert answered(team.account.post(resend, {"value": "repaired"}), 409)["type"].endswith(":already-done")
+    latest = team.get(f"topics/{topic}/records")["items"][0]
+    assert (latest["value"], list(latest["headers"])) == ("repaired", ["myelin.resent.from"])
+
+
 def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
     group, account = commit(company.daily, "busy", {company.topic: 4}), company.reports.account
     path, since = f"groups/{group}", datetime.fromtimestamp(time.time() - 71.5 * 3600, UTC).isoformat()
@@ -217,7 +281,7 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
         assert len(company.reports.get(path)["members"]) == 1
         assignment = [{"topic": company.topic, "partitions": [0]}]
         assert company.shop.get(path)["members"] == [{"id": "", "clientId": "", "host": "", "assignment": assignment}]
-        assert "stop its consumers" in answered(account.post(f"{path}/reset", {"to": "earliest"}), 409)["detail"]
+        assert answered(account.post(f"{path}/reset", {"to": "earliest"}), 409)["type"].endswith(":has-members")
         assert account.call("DELETE", path).status_code == 409
 
 

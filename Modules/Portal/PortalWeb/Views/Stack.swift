@@ -11,6 +11,8 @@ package struct Stack: PageContent {
         case columns
         /// A wide column and a narrow one.
         case two
+        /// Side by side, each as wide as it needs.
+        case row
     }
 
     package let parts: [String]

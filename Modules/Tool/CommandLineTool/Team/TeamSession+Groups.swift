@@ -62,7 +62,7 @@ extension TeamSession {
             }
         } catch let refusal as PortalRefusal {
             guard refusal.problem.code == ProblemCode(.hasMembers) else { throw refusal.error }
-            throw RPCError(.refused, refusal.problem.detail, reason: GroupResetOffsets.membersReason)
+            throw RPCError(.refused, refusal.problem.detail, reason: GroupWaitOptions.membersReason)
         }
     }
 

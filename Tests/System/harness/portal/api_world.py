@@ -380,6 +380,10 @@ def body_of(document, operation, world):
         body = {"schema": '"long"'}
     if reference.endswith("CostCentreEdit"):
         body["state"] = "closed"
+    if reference.endswith("/NewCopy"):
+        body["target"] = world.lasting_topic
+    if reference.endswith("/RecordEdit"):
+        body = {}
     if reference.endswith("NewRecord"):
         body["value"] = "1"
     if "residency" in body:

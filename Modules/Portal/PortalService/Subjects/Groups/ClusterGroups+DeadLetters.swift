@@ -95,21 +95,25 @@ extension DeadLetter {
     }
 
     /// The record that failed, with a header that says where its letter is, and one that keeps it from counting twice.
-    func original(in record: ConsumerRecord, for target: ResendTarget) -> ProducerRecord {
+    func original(in record: ConsumerRecord, edited: Record?, for target: ResendTarget) -> ProducerRecord {
+        let content = edited ?? record.record
         let mark = SharedBytes(Self.resentHeader)
-        var headers = record.headers.filter {
+        var headers = content.headers.filter {
             $0.key != mark && !Self.isAdded(header: String(decoding: $0.key.array, as: UTF8.self))
         }
         headers.append(RecordHeader(key: mark, value: SharedBytes(record.resentMark)))
         // In a compacted topic it takes the place of the earlier record, so it has to count.
         if wasStored, !target.isCompacted, target.topic?.isNewer(than: record.timestamp) != true,
-            !record.record.isRepeat
+            !content.isRepeat, content.key == record.key, content.value == record.value
         {
             headers.append(RecordHeader(key: Record.repeatHeader, value: SharedBytes("true")))
         }
         return ProducerRecord(
-            topic: topic, partition: partition.flatMap { $0 < target.partitionCount ? PartitionIndex($0) : nil },
-            key: record.key, value: record.value, headers: headers)
+            topic: topic,
+            partition: partition.flatMap {
+                $0 < target.partitionCount && content.key == record.key ? PartitionIndex($0) : nil
+            },
+            key: content.key, value: content.value, headers: headers)
     }
 }
 

@@ -62,6 +62,8 @@ actor GroupMemory {
         worstLag = isUnknown ? nil : Surveyed(value: counted.map(\.lagMilliseconds).max() ?? 0, at: now)
     }
 
+    func noteReset(of name: String) { paces[name]?.noteReset() }
+
     func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }
 
     func forget(_ names: [String]) {

@@ -19,8 +19,13 @@ package struct GroupPace: Sendable {
 
     /// By topic, oldest first.
     private var steps: [String: [Step]] = [:]
+    /// When the group last advanced without members; nil if it has had members since.
+    private var advancedAloneAt: Timestamp?
 
     package init() {}
+
+    /// Announces a reset, so that it does not count even if it follows another one.
+    package mutating func noteReset() { advancedAloneAt = nil }
 
     /// Gives the topics of `reading` their present rates.
     package mutating func note(_ reading: inout GroupStatus, after earlier: GroupStatus) {
@@ -29,6 +34,11 @@ package struct GroupPace: Sendable {
         steps = [:]
         guard (0...Self.gapSecondsMax).contains(seconds) else { return }
         let before = Dictionary(earlier.topics.map { ($0.name, $0.partitions) }) { $1 }
+        // A reset moves a group without members once. Consumers that assign themselves partitions keep moving it.
+        let isAlone = reading.members.isEmpty && earlier.members.isEmpty
+        let lastAlone = advancedAloneAt.map { Double(reading.seenAt.rawValue - $0.rawValue) / 1_000 }
+        let isReset = isAlone && lastAlone ?? .infinity > Self.gapSecondsMax
+        if !isAlone { advancedAloneAt = nil }
         for (index, topic) in reading.topics.enumerated() {
             guard let partitions = before[topic.name] else { continue }
             var kept = known[topic.name] ?? []
@@ -37,7 +47,9 @@ package struct GroupPace: Sendable {
             step.seconds += seconds
             let old = Dictionary(partitions.map { ($0.index, $0) }) { $1 }
             for partition in topic.partitions {
-                step.read += Self.advance(from: old[partition.index]?.committed, to: partition.committed)
+                let read = Self.advance(from: old[partition.index]?.committed, to: partition.committed)
+                if isAlone, read > 0 { advancedAloneAt = reading.seenAt }
+                if !isReset { step.read += read }
                 step.written += Self.advance(from: old[partition.index]?.end, to: partition.end)
             }
             kept.append(step)

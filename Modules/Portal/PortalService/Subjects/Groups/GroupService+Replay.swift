@@ -80,6 +80,7 @@ extension GroupService {
             // Unlike a shift, an offset would also reach the partitions in which nothing is committed.
             request.selection = [.with { ($0.topic, $0.partitions) = (move.topic, [PartitionIndex(move.partition)]) }]
         }
+        await groups.memory.noteReset(of: name)
         let done = try await groups.reset(request)
         _ = try? await groups.describe(name)
         return Replay(done, to: target, of: seen.status)

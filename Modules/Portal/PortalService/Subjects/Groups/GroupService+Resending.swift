@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import MyelinClient
 internal import Primitives
+internal import RecordBatch
 package import Tenancy
 internal import WireProtocol
 
@@ -38,11 +39,22 @@ extension GroupService {
     package func resend(
         _ places: [LetterPlace], of name: String, in environment: String? = nil, by account: Account
     ) async throws -> ResendOutcome {
+        try await resend(places, of: name, in: environment, edited: nil, by: account)
+    }
+
+    /// - Parameter edited: What is sent in place of the one letter.
+    func resend(_ places: [LetterPlace], of name: String, in environment: String?, edited: Record?, by account: Account)
+        async throws -> ResendOutcome
+    {
         let topic = try await recordService.currentEntry(of: name, in: environment, for: account).topic
         try await store.read { _ = try $0.topics.ownedTopic(name, in: topic.environment, for: account, as: .developer) }
         let environment = try self.environment(environment)
         let letters = try await letters(at: places, of: name, in: environment)
         if let derived = try await store.read({ try $0.derived.retrier(ofLettersIn: topic) }) {
+            guard edited == nil else {
+                throw TenancyRefusal.conflict(
+                    .wrongState, "a query reads the record of its dead letter again, so edit the query or that record")
+            }
             return try await retry(letters, of: topic, in: derived, by: account)
         }
         let origins = Set(letters.map(\.letter.topic)).sorted()
@@ -63,7 +75,9 @@ extension GroupService {
         }
         let reserved = zip(letters, isReserved).filter(\.1).map(\.0)
         let errors = await environment.groups.send(
-            reserved.map { $0.letter.original(in: $0.record, for: targets[$0.letter.topic] ?? ResendTarget()) })
+            reserved.map {
+                $0.letter.original(in: $0.record, edited: edited, for: targets[$0.letter.topic] ?? ResendTarget())
+            })
         try await store.change { draft in
             for (each, error) in zip(reserved, errors) where error?.provesNothingStored ?? true {
                 try draft.groups.endResending(each.record.resendingID(in: topic), isStored: error == nil)

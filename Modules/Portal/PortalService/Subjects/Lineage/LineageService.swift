@@ -40,6 +40,8 @@ package struct TopicLineage: Sendable {
     package let mirrors: [MirrorLineage]
     package let table: LakeEntry?
     package let columns: [ColumnEdge]
+    /// Where people have copied records, from the topic or into it.
+    package let copies: [CopyArrow]
 
     package var producers: [SeenLink] { links.filter { $0.link.distance == -1 } }
     package var consumers: [SeenLink] { links.filter { $0.link.distance == 1 } }
@@ -62,6 +64,7 @@ package struct TopicImpact: Sendable {
 /// The producers and consumers of a topic, as the brokers have seen it.
 package struct LineageService: SubjectService {
     package let context: ServiceContext
+    @Given var recordService: RecordService
     @Given var regionService: RegionService
     @Given var topicService: TopicService
     let connectors = ConnectorEndsCache()
@@ -95,7 +98,9 @@ package struct LineageService: SubjectService {
             mirrors: try await lineage(
                 of: view.mirrors, over: days, for: account, showsConsumer: showsConsumer),
             table: try await store.read { try $0.lake.entry(view.topic.id) },
-            columns: try await columns(around: view.topic, for: account))
+            columns: try await columns(around: view.topic, for: account),
+            copies: try await copyEdges(around: name, in: environment, for: viewer).edges.filter(\.isCopied).map(
+                \.arrow))
     }
 
     /// For the members of the topic's owner.

@@ -54,11 +54,17 @@ package struct BatchService: SubjectService {
         guard !upload.hasTimeBefore1970 else {
             throw TenancyRefusal.invalid(field: "records", "takes no timestamp before 1970", validValue: "")
         }
+        return try await write(upload, to: topic, as: sender)
+    }
+
+    /// - Parameter sender: The tenant whose quota the records count against.
+    func write(_ upload: Upload, to topic: OwnedTopic, as sender: String) async throws -> SentBatch {
+        let cluster = try environment(topic.environment)
         if let rate = try await store.read({ try $0.find(Tenant.self, sender)?.effectiveQuota.produced }) {
             try quotas.spend(
                 upload.storedByteCount, of: sender, in: topic.environment, bytesPerSecond: rate, at: clock.instant)
         }
-        let settings = try await cluster.producerSettings(for: name, partitions: upload.partitions)
+        let settings = try await cluster.producerSettings(for: topic.name, partitions: upload.partitions)
         return SentBatch(try await upload.store(with: cluster.client, settings: settings))
     }
 }

@@ -34,6 +34,8 @@ package struct RecordQuery: Sendable {
     package var isTabular = false
     /// Whether the `fields` of a change event include its envelope.
     var keepsEnvelopes = false
+    /// Whether each record also comes as it is stored, to be sent on.
+    var keepsBytes = false
     /// Where the topic ended when a download began. Its scans leave out what has arrived since.
     var downloadEnd: ScanPosition?
     /// The records of an answer end before they take more bytes of JSON. The first is cut to fit.

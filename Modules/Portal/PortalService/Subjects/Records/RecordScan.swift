@@ -306,6 +306,7 @@ struct RecordScan {
                     break
                 }
                 var seen = display.seen(record, in: names[index], budget)
+                if query.keepsBytes { seen.stored = record }
                 budget.renew()
                 if query.isTabular, !seen.isTooLarge, let value = seen.plainValue ?? seen.value {
                     seen.fields = RecordFields(
@@ -324,7 +325,7 @@ struct RecordScan {
         for (record, index) in taken.dropFirst(records.count).reversed() {
             partitions[index].hits.insert(record, at: partitions[index].hits.startIndex)
         }
-        for record in records where record.isTooLarge {
+        for record in records where record.isTooLarge && !query.keepsBytes {
             warn(
                 "The record at offset \(record.offset) of \(topic.name)-\(record.partition) is too large to show whole."
             )

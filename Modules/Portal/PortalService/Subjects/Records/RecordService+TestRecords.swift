@@ -99,32 +99,44 @@ extension RecordService {
         }
         let schemas = try await writingSchemas(of: topic, for: account)
         let cluster = try self.environment(topic.environment)
-        let keyFormat = await cluster.keyFormat(of: topic)
         func bytes(_ text: String?, _ part: RecordPart) async throws -> SharedBytes? {
-            if let text, part == .key, keyFormat.isBinary {
-                guard let key = keyFormat.key(from: text) else {
-                    throw TenancyRefusal.invalid(
-                        field: "key", "is not in the topic's format '\(keyFormat)'", validValue: "")
-                }
-                return key
-            }
-            guard let text, let schema = schemas[part] else { return text.map { SharedBytes($0) } }
-            return try await WorkLane.run { try schema.encoded(text, as: part, $0) }
+            guard let text else { return nil }
+            return try await encoded(text, as: part, of: topic, by: schemas[part])
         }
         let headers = (new.headers ?? [:]).sorted { $0.key < $1.key }
         let record = ProducerRecord(
-            topic: name, partition: try await partition(for: new, in: view, by: account).map { PartitionIndex($0) },
+            topic: name,
+            partition: try await partition(new.partition, ofKey: new.key, in: view, by: account).map {
+                PartitionIndex($0)
+            },
             key: try await bytes(new.key, .key), value: try await bytes(new.value, .value),
             headers: headers.map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
         let position = try await cluster.singleSender.send(record, in: cluster)
         return SentRecord(partition: position.partition.partition.rawValue, offset: position.offset?.rawValue ?? -1)
     }
 
+    /// The bytes of a typed key or value.
+    func encoded(_ text: String, as part: RecordPart, of topic: OwnedTopic, by schema: WritingSchema?) async throws
+        -> SharedBytes
+    {
+        if part == .key, case let format = try await environment(topic.environment).keyFormat(of: topic),
+            format.isBinary
+        {
+            guard let key = format.key(from: text) else {
+                throw TenancyRefusal.invalid(field: "key", "is not in the topic's format '\(format)'", validValue: "")
+            }
+            return key
+        }
+        guard let schema else { return SharedBytes(text) }
+        return try await WorkLane.run { try schema.encoded(text, as: part, $0) }
+    }
+
     /// Kafka's clients hash keys in different ways, so a record follows the latest one of its key.
     ///
     /// - Returns: Nil if one scan does not find the key, or the account may not read the topic.
-    private func partition(for new: NewRecord, in view: TopicView, by account: Account) async throws -> Int32? {
-        guard new.partition == nil, let key = new.key, view.showsRecords else { return new.partition }
+    func partition(_ chosen: Int32?, ofKey key: String?, in view: TopicView, by account: Account) async throws -> Int32?
+    {
+        guard chosen == nil, let key, view.showsRecords else { return chosen }
         var query = RecordQuery()
         (query.key, query.count) = (key, 1)
         let scan = RecordScan(

@@ -17,7 +17,7 @@ package struct RecordService: SubjectService {
     let auditedReads = AuditedReads()
 
     private static let conditionLengthMax = 1_000
-    private static let downloadStepCount = 5_000
+    static let downloadStepCount = 5_000
     private static let transactionPause = Duration.milliseconds(100)
 
     /// Scans a topic for committed records, and gives them decoded and masked. On a topic with personal data, the scan
@@ -103,20 +103,21 @@ package struct RecordService: SubjectService {
         let cluster = try self.environment(environment)
         var whole = query
         (whole.isWhole, whole.keepsEnvelopes, whole.count) = (true, true, Self.downloadStepCount)
-        whole.downloadEnd = try await committedEnd(of: name, query, in: cluster)
+        whole.downloadEnd = try await committedEnd(of: name, query, in: cluster, for: "download")
         let export = try RecordExport(in: cluster) { [whole] cursor in
             var step = whole
             step.cursor = cursor
             let found = try await records(of: name, in: cluster.name, matching: step, for: account, from: host)
             guard let gap = found.warnings.first else { return found }
-            throw Self.refusalOfDownload(because: "\(gap) Narrow the search, or use 'myelin topic consume'")
+            throw Self.refusal(of: "download", because: "\(gap) Narrow the search, or use 'myelin topic consume'")
         }
         if let flaw = try await export.begin(at: query.cursor), flaw.isCertain { throw TenancyRefusal(flaw) }
         return export
     }
 
     /// Waits for the transactions that are open now, since a topic with transactional producers nearly always has some.
-    private func committedEnd(of name: String, _ query: RecordQuery, in cluster: ClusterEnvironment) async throws
+    func committedEnd(of name: String, _ query: RecordQuery, in cluster: ClusterEnvironment, for work: String)
+        async throws
         -> ScanPosition
     {
         var (highWatermarks, bounds) = try await ScanBounds.afterHighWatermarks(of: name, query, in: cluster)
@@ -124,25 +125,25 @@ package struct RecordService: SubjectService {
         while true {
             guard let transaction = bounds.openTransaction(below: highWatermarks) else { return bounds.end }
             guard clock.uptime < deadline else {
-                throw Self.refusalOfDownload(because: "\(transaction) Download them when it has ended")
+                throw Self.refusal(of: work, because: "\(transaction) Try again when it has ended")
             }
             try await clock.sleep(for: Self.transactionPause)
             bounds = try await ScanBounds(of: name, query, in: cluster)
         }
     }
 
-    private static func refusalOfDownload(because gap: String) -> TenancyRefusal {
-        .conflict(.wrongState, "the download would be incomplete. \(gap)")
+    static func refusal(of work: String, because gap: String) -> TenancyRefusal {
+        .conflict(.wrongState, "the \(work) would be incomplete. \(gap)")
     }
 
     /// One record, whole.
     package func record(
         of name: String, in environment: String? = nil, partition: Int32, offset: Int64, for account: Account,
-        from host: String = "", isTabular: Bool = false
+        from host: String = "", isTabular: Bool = false, keepsBytes: Bool = false
     ) async throws -> SeenRecord {
         var query = RecordQuery()
         (query.partition, query.offset, query.count, query.isWhole) = (partition, offset, 1, true)
-        query.isTabular = isTabular
+        (query.isTabular, query.keepsBytes) = (isTabular, keepsBytes)
         let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
         guard let record = found.records.first, record.offset == offset else {
             let isHidden = found.records.isEmpty && found.next == nil

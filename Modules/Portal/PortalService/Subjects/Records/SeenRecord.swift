@@ -2,6 +2,7 @@
 
 package import Primitives
 package import RecordSearch
+internal import RecordBatch
 internal import SchemaRegistry
 package import Tenancy
 
@@ -45,6 +46,8 @@ package struct SeenRecord: Sendable {
     package var encryptedFields: [String] = [], encryptedKeyFields: [String] = []
     /// A field that should be encrypted, and has clear text. The part with that field lists no encrypted fields.
     package var clearTextField: String?
+    /// The record without its masks, if the query asks for it. It must never be shown.
+    var stored: Record?
     /// Why the value was not decoded.
     var failure: DecodingFailure?
     /// The size of the key, the value and the headers as they are stored, without compression.

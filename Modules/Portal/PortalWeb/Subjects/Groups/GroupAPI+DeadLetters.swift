@@ -15,6 +15,12 @@ extension GroupAPI {
         .offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter list")
         Route(GroupEndpoints.resend, use: resend)
             .offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter resend")
+        Route(GroupEndpoints.moveToDeadLetters) { call, move in
+            OK(
+                try await service.transfers.moveToDeadLetters(
+                    group: call.path("group"), move, in: call.query(.environment), by: call.account, from: call.host))
+        }
+        .offered(on: GroupPath.deadLetter(of: ":group"), by: "dead-letter move")
     }
 
     private func resend(_ call: Call, _ body: LettersToResend) async throws -> OK<ResentLetters> {

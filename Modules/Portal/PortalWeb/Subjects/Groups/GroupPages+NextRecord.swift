@@ -4,7 +4,7 @@ internal import PortalService
 internal import Tenancy
 internal import Text
 
-// The record at which a group stands in one partition, and the way to skip it.
+// The record at which a group stands in one partition, and the ways to pass it.
 extension GroupPages {
     private static let nextRecordID = "next-record"
 
@@ -36,6 +36,14 @@ extension GroupPages {
                 .with("partitions", next.partition).with("from", next.committed).with("to", "offset:\(offset)")
             return PostButton(csrf: visit.session.csrfToken, label: label, href: reset.with("preview", 1), style: "")
         }
+        let letter = href(GroupPath.deadLetter(of: group.name), in: group.environment).with("topic", next.topic)
+            .with("partition", next.partition).with("offset", next.offset).with("preview", 1)
+        let actions: [(any PageContent)?] = [
+            button("Skip", movingTo: next.offset + 1),
+            next.record.map { _ in
+                PostButton(csrf: visit.session.csrfToken, label: "Move to dead letters", href: letter, style: "")
+            },
+        ]
         let followsGap = maySkip && next.offset > next.committed
         let gap =
             "The offsets from \(next.committed) to this record have no committed record. A consumer that also reads "
@@ -49,7 +57,7 @@ extension GroupPages {
             next.absence.map { Callout($0, .neutral) },
             followsGap ? Callout(gap, .warning) : nil,
             followsGap ? button("Move to this record", movingTo: next.offset) : nil,
-            maySkip ? Callout(advice) : nil, maySkip ? button("Skip", movingTo: next.offset + 1) : nil,
+            maySkip ? Callout(advice) : nil, maySkip ? Stack(actions, as: .row) : nil,
         ]
         var panel = Panel(
             "Next record", text: "This is the first record that the group has not committed there.", parts)

@@ -9,10 +9,14 @@ internal import Text
 // group has members, the preview waits for them to leave.
 extension GroupPages {
     var replayPages: [PageRoute] {
-        [.get(GroupPath.replay(of: ":group"), showReplay), .post(GroupPath.replay(of: ":group"), replay)]
+        [
+            .get(GroupPath.replay(of: ":group"), showReplay), .post(GroupPath.replay(of: ":group"), replay),
+            .get(GroupPath.deadLetter(of: ":group")) { try await moveToDeadLetters($0, isPreview: true) },
+            .post(GroupPath.deadLetter(of: ":group")) { try await moveToDeadLetters($0, isPreview: $0.isPreview) },
+        ]
     }
 
-    private static let previewPart = "reset-preview"
+    static let previewPart = "reset-preview"
 
     /// An address with a target shows its preview, so that a link can propose a reset, and the script can ask again.
     @Sendable private func showReplay(_ visit: Visit) async throws -> PageAnswer {
@@ -43,15 +47,20 @@ extension GroupPages {
             if visit.refreshedPart == nil { RequestTrail.note { $0.refusal = refusal } }
             switch refusal {
             case .conflict(.hasMembers, _):
-                return page(replaying: group, form, waiting(for: group, visit))
+                let again = address(resetting: group, to: visit.values["to"], visit)
+                return page(replaying: group, form, waiting(for: group, at: again))
             case .invalid("selection", let message, _): form.note(message, at: "partitions")
             default: form.note(refusal)
             }
             guard visit.refreshedPart != nil else { return page(replaying: group, form) }
-            // The script replaces only the preview, so the refusal has to stand there.
-            let reason = Words.sentence(Problem(refusal)?.details.detail ?? "the reset is refused")
-            return .part(Refreshing(id: Self.previewPart, from: nil, Panel("What changes", [Callout(reason, .bad)])))
+            return Self.part(refusing: refusal)
         }
+    }
+
+    /// The script replaces only the preview, so a refusal has to stand there.
+    static func part(refusing refusal: TenancyRefusal) -> PageAnswer {
+        let reason = Words.sentence(Problem(refusal)?.details.detail ?? "the change is refused")
+        return .part(Refreshing(id: previewPart, from: nil, Panel("What changes", [Callout(reason, .bad)])))
     }
 
     /// The address of this page with the reset that the visitor has asked for.
@@ -61,8 +70,8 @@ extension GroupPages {
         }.with("to", target)
     }
 
-    private func waiting(for group: GroupStatus, _ visit: Visit) -> Refreshing {
-        let again = address(resetting: group, to: visit.values["to"], visit)
+    /// - Parameter again: The preview that the page asks for until the group has no members.
+    func waiting(for group: GroupStatus, at again: PagePath) -> Refreshing {
         let sentence =
             "Stop the group’s consumers now. This page waits until they have left, and then shows what changes. A "
             + "consumer that was killed, or a static member, leaves when its session ends."

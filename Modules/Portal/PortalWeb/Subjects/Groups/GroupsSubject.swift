@@ -16,6 +16,7 @@ package enum GroupPath {
     /// - Parameter name: Any text, since clients choose the names of their groups; `":group"` for a route.
     package static func page(_ name: String) -> PagePath { PagePath("groups", step(name)) }
     static func replay(of group: String) -> PagePath { PagePath("groups", step(group), "replay") }
+    static func deadLetter(of group: String) -> PagePath { PagePath("groups", step(group), "dead-letter") }
     static func delete(_ name: String) -> PagePath { PagePath("groups", step(name), "delete") }
     static func consumers(of topic: String) -> PagePath { PagePath("topics", topic, "groups") }
     static func deadLetters(in topic: String) -> PagePath { PagePath("topics", topic, "dead-letters") }

@@ -83,6 +83,7 @@ extension LineageBody {
                 nodes: [middle] + lineage.firstLinks.map(LineageNode.init), edges: lineage.links.map(LineageArrow.init),
                 isTruncated: lineage.isTruncated))
         if !lineage.columns.isEmpty { columns = lineage.columns }
+        if !lineage.copies.isEmpty { copies = lineage.copies }
         let systems = lineage.links.flatMap(\.systems)
         if !systems.isEmpty { graph.systems = systems }
         for copy in lineage.mirrors { graph.add(copy, of: middle) }

@@ -34,6 +34,12 @@ struct LineageFlows {
         nodes[centre.id] = centre
         for seen in lineage.links { add(seen) }
         for copy in lineage.mirrors { add(copy, of: centre) }
+        for copy in lineage.copies {
+            var other = topicNode(copy.to == centre.name ? copy.from : copy.to, of: "")
+            other.caption = copy.to == centre.name ? "Source of copies" : "Has copied records"
+            add(other)
+            flows.append(FlowGraph.Flow(from: "topic:\(copy.from)", to: "topic:\(copy.to)", volume: nil))
+        }
         if let entry = lineage.table {
             add(
                 FlowGraph.Node(

@@ -16,7 +16,9 @@ struct LineageWalk: Sendable {
     /// Puts an address into an environment.
     let address: @Sendable (PagePath, _ environment: String) -> PagePath
 
-    var isEmpty: Bool { lineage.links.isEmpty && lineage.mirrors.isEmpty && lineage.table == nil }
+    var isEmpty: Bool {
+        lineage.links.isEmpty && lineage.mirrors.isEmpty && lineage.copies.isEmpty && lineage.table == nil
+    }
 
     /// What the drawing shows, for screen readers.
     var alternative: String {
@@ -42,10 +44,14 @@ struct LineageWalk: Sendable {
                 .init(TimeText(edge.lastSeen).ago),
             ]
         }
+        let copies = lineage.copies.map { copy -> [TableView.Cell] in
+            let ends = [copy.from, copy.to].map { TableView.Cell($0, href: href(LineagePath.page(of: $0))) }
+            return [ends[0], .init("was copied to"), ends[1], .init("–"), .init("–"), .init("–")]
+        }
         let columns = ["Application", "Operation", "Topic", "Lag"].map { TableView.Column.text($0) }
         return TableView(
             columns: columns + [.figure("In \(lineage.days.count) days"), .figure("Last seen")],
-            rows: rows + lineage.mirrors.flatMap(self.rows) + [lineage.table.map(row)].compactMap(\.self))
+            rows: rows + copies + lineage.mirrors.flatMap(self.rows) + [lineage.table.map(row)].compactMap(\.self))
     }
 
     private func row(of entry: LakeEntry) -> [TableView.Cell] {

@@ -41,6 +41,24 @@ struct RecordAPI: SubjectAPI {
                     new, to: call.path("topic"), in: call.query(.environment), by: call.account))
         }
         .offered(on: RecordPath.new(in: ":topic"), by: "record send")
+        Route(RecordEndpoints.copy) { call, wish in
+            OK(
+                try await service.transfers.copy(
+                    RecordQuery(query: call.request.uri.query), of: call.path("topic"), wish,
+                    in: call.query(.environment), by: call.account, from: call.host))
+        }
+        .offered(on: RecordPath.copy(of: ":topic"), by: "topic copy")
+        Route(RecordEndpoints.resend) { call, edit in
+            let place = try LetterPlace(
+                partition: RecordQuery.number(call.path("partition"), "partition"),
+                offset: RecordQuery.number(call.path("offset"), "offset"))
+            return Created(
+                try await service.transfers.resend(
+                    place, of: call.path("topic"), edit, in: call.query(.environment), by: call.account, from: call.host
+                ))
+        }
+        .offered(on: RecordPath.edit(of: ":topic", ":partition", ":offset"), by: "record resend")
+        Route(RecordEndpoints.trace, use: trace).offered(on: RecordPath.trace(of: ":topic"), by: "record trace")
         Route(RecordEndpoints.sendBatch) { call, batch in
             let topic = try call.path("topic")
             return OK(try await service.batches.send(batch, to: topic, in: call.query(.environment), by: call.account))
@@ -65,6 +83,21 @@ struct RecordAPI: SubjectAPI {
         let found = try await service.records.records(
             of: call.path("topic"), in: call.query(.environment), matching: query, for: call.account, from: call.host)
         return RecordFramesReply(page: found.page)
+    }
+
+    private func trace(_ call: Call) async throws -> OK<RecordTrace> {
+        let period = try RecordQuery(query: call.request.uri.query)
+        let (topics, gaps) = try await service.lineage.search(
+            for: call.query(.tracedID) ?? "", around: call.path("topic"), in: call.query(.environment),
+            from: period.from, to: period.to,
+            depth: call.number(.lineageDepth, in: 1...LineageService.lineageDepthMax) ?? 2, for: call.account,
+            host: call.host)
+        let views = topics.map { topic in
+            RecordTrace.Topic(
+                name: topic.name, distance: topic.distance, records: topic.records.map { RecordView($0, in: .plain) },
+                gap: topic.gap)
+        }
+        return OK(RecordTrace(topics: views, gaps: gaps))
     }
 
     private func records(_ call: Call) async throws -> OK<RecordList> {

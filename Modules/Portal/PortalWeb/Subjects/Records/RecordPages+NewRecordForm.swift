@@ -63,7 +63,7 @@ extension RecordPages {
             cancelHref: href(RecordPath.list(of: topic.name), in: topic.environment), isPart: true)
     }
 
-    private static func headers(_ text: String) throws -> [String: String] {
+    static func headers(_ text: String) throws -> [String: String] {
         var headers: [String: String] = [:]
         for line in text.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
             let name = line.prefix { $0 != "=" && $0 != ":" }

@@ -18,6 +18,10 @@ struct RecordPages: SubjectPages {
             .get(RecordPath.new(in: ":topic"), newRecord),
             .post(RecordPath.new(in: ":topic"), sendRecord),
             .get(RecordPath.page(of: ":topic", ":partition", ":offset"), record),
+            .get(RecordPath.edit(of: ":topic", ":partition", ":offset"), showEdit),
+            .post(RecordPath.edit(of: ":topic", ":partition", ":offset"), resend),
+            .get(RecordPath.copy(of: ":topic"), showCopy), .post(RecordPath.copy(of: ":topic"), copy),
+            .get(RecordPath.trace(of: ":topic"), trace), .post(RecordPath.trace(of: ":topic"), trace),
             .open(.get, RecordPath.download(of: ":topic"), download),
         ]
     }
@@ -40,6 +44,7 @@ struct RecordPages: SubjectPages {
             let file = href(RecordPath.download(of: topic.name), in: topic.environment)
             let download = address.conditions.reduce(file) { $0.with($1.name, $1.text) }
             content.downloads = [PageLink("CSV", download.with("format", "csv")), PageLink("JSON lines", download)]
+            content.copyHref = copyHref(of: topic, visit)
         } catch let refusal as SearchBar.Refusal {
             content = page(at: address, draft: visit.values["filter"], problem: refusal.message)
         } catch TenancyRefusal.invalid(let field, let message, _) {
@@ -82,6 +87,13 @@ struct RecordPages: SubjectPages {
             panel.isAudited = topic.classification == .personal
             let page = RecordPath.page(of: topic.name, "\(place.partition)", "\(place.offset)")
             panel.permalink = href(page, in: topic.environment)
+            let key = record.plainKey ?? record.key
+            panel.traceHref = href(RecordPath.trace(of: topic.name), in: topic.environment)
+                .with("id", panel.details?.keyHref == nil || key?.utf8.count ?? 0 > 200 ? nil : key)
+            if try await service.records.maySend(to: topic, visit.account) {
+                let edit = RecordPath.edit(of: topic.name, "\(place.partition)", "\(place.offset)")
+                panel.editHref = href(edit, in: topic.environment)
+            }
         } catch TenancyRefusal.conflict(.wrongState, let cause) {
             panel.absence = cause
         } catch TenancyRefusal.notFound("record", _), TenancyRefusal.invalid("partition", _, _) {

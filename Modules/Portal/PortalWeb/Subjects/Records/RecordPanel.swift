@@ -50,7 +50,7 @@ struct RecordPanel: PageContent {
     let partition: Int32
     let offset: Int64
     var steps: Steps?
-    var permalink: PagePath?
+    var permalink, editHref, traceHref: PagePath?
     var details: Details?
     /// Why there are no details.
     var absence: String?
@@ -64,7 +64,9 @@ struct RecordPanel: PageContent {
             record, search: RecordAddress(FormValues(""), base: path), marks: MatchMarks(), schema: path)
         let steps = Steps(previousHref: path, nextHref: path, closeHref: path)
         return [
-            RecordPanel(partition: 2, offset: 41, steps: steps, permalink: path, details: details, isAudited: true),
+            RecordPanel(
+                partition: 2, offset: 41, steps: steps, permalink: path, editHref: path, traceHref: path,
+                details: details, isAudited: true),
             RecordPanel(partition: 0, offset: 3, absence: "There is no record at offset 3 of partition 0."),
         ]
     }

@@ -2,7 +2,7 @@
 
 internal import PortalService
 
-/// The records of a topic: browsing, searching and sending.
+/// The records of a topic: browsing, searching, sending and copying.
 enum RecordsSubject {
     static let definition = Subject(
         api: RecordAPI.self, pages: RecordPages.self,
@@ -16,6 +16,11 @@ package enum RecordPath {
     static func list(of topic: String) -> PagePath { PagePath("topics", topic, "records") }
     static func new(in topic: String) -> PagePath { PagePath("topics", topic, "records", "new") }
     static func download(of topic: String) -> PagePath { PagePath("topics", topic, "records", "download") }
+    static func copy(of topic: String) -> PagePath { PagePath("topics", topic, "records", "copy") }
+    static func trace(of topic: String) -> PagePath { PagePath("topics", topic, "records", "trace") }
+    static func edit(of topic: String, _ partition: String, _ offset: String) -> PagePath {
+        PagePath("topics", topic, "records", partition, offset, "edit")
+    }
     package static func page(of topic: String, _ partition: String, _ offset: String) -> PagePath {
         PagePath("topics", topic, "records", partition, offset)
     }

@@ -56,7 +56,7 @@ struct RecordsView: PageContent {
     /// Whether the problem lies in the draft.
     var isInvalid = false
     var downloads: [PageLink] = []
-    var deadLettersHref, sendHref: PagePath?
+    var deadLettersHref, copyHref, sendHref: PagePath?
     var maskedNames: String?
     var isAudited = false
     var results: Results?
@@ -80,7 +80,7 @@ extension RecordsView {
             liveHref: address.live(!address.isLive).path, draft: draft)
     }
 
-    private static func chips(at address: RecordAddress, _ bar: SearchBar) -> [Chip] {
+    static func chips(at address: RecordAddress, _ bar: SearchBar) -> [Chip] {
         func chip(_ words: String? = nil, typed: String, leaving rest: SearchTerms) -> Chip {
             let path = address.with(rest).path
             return Chip(
@@ -127,7 +127,7 @@ extension RecordsView {
         view.isInvalid = true
         view.downloads = [PageLink("CSV", path)]
         view.deadLettersHref = path
-        view.sendHref = path
+        (view.copyHref, view.sendHref) = (path, path)
         view.maskedNames = "email"
         view.isAudited = true
         view.panel = "<p>The record</p>"

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import ArgumentParser
 import PortalAPI
+import Primitives
 import Text
 
 struct DeadLetterCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "dead-letter", abstract: "Lists and replays the records of a dead-letter topic.",
-        subcommands: [DeadLetterList.self, DeadLetterResend.self])
+        subcommands: [DeadLetterList.self, DeadLetterResend.self, DeadLetterMoveCommand.self])
 }
 
 struct DeadLetterList: ParsableCommand, PortalCommand {
@@ -92,6 +94,70 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
         try context.show(
             ResendReport(outcome: outcome, document: JSONValue(parsing: outcome.json())), as: common.output)
         if !outcome.failed.isEmpty { throw UnhealthyResult() }
+    }
+}
+
+struct DeadLetterMoveCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "move", abstract: "Moves a group's next record to a dead-letter topic.",
+        discussion: """
+            Writes the record there with its headers, and then moves the group past it. The consumers have to stop \
+            first. Asks for confirmation; without a terminal it needs --yes. With --offset it is safe to repeat.
+
+            EXAMPLES:
+              myelin dead-letter move shop.billing --topic shop.orders:2
+              myelin dead-letter move shop.billing --topic shop.orders:2 --offset 1200 --wait --yes
+            """)
+
+    @Argument(help: "Group.", completion: .groups)
+    var group: String
+
+    @Option(help: ArgumentHelp("The partition in which the group is stuck.", valueName: "topic:partition"))
+    var topic: TopicSelection
+
+    @Option(help: ArgumentHelp("Refuses unless the next record has this offset.", valueName: "number"))
+    var offset: Int64?
+
+    @Option(
+        help: ArgumentHelp("Default: the dead-letter topic of the group or of the topic.", valueName: "topic"),
+        completion: .topics)
+    var deadLetterTopic: String?
+
+    @OptionGroup var patience: GroupWaitOptions
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var environment: EnvironmentOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        guard let partition = topic.message.partitions.first, topic.message.partitions.count == 1 else {
+            throw Failure.usage("--topic needs one partition, as in \(topic.message.topic):0")
+        }
+        func call(_ move: DeadLetterMove) -> PortalCall<DeadLetterMove> {
+            PortalCall(GroupEndpoints.moveToDeadLetters, group, query: environment.query, body: move)
+        }
+        let wish = DeadLetterMove(
+            topic: topic.message.topic, partition: partition.rawValue, offset: offset, deadLetterTopic: deadLetterTopic,
+            dryRun: true)
+        var plan: DeadLetterMove
+        do {
+            plan = try await patience.onceStopped(group, isDryRun: confirmation.validateOnly, in: context) {
+                try await portal.ask(call(wish))
+            }
+        } catch let refusal as PortalRefusal {
+            throw Failure(refusal.problem.detail)
+        }
+        if !confirmation.validateOnly {
+            try context.confirm(plan.lines(on: context.terminal), "Move the record?", unless: confirmation.yes)
+            plan.dryRun = false
+        }
+        try context.show(try await portal.verbatim(call(plan)), as: common.output)
+    }
+}
+
+extension DeadLetterMove: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        let record = "the record at offset \(offset ?? 0) of partition \(partition) of \(topic)"
+        return ["\(dryRun == true ? "would move" : "moved") \(record) to \(deadLetterTopic ?? "")".printable]
     }
 }
 

@@ -6,6 +6,7 @@ import ArgumentParser
 import Foundation
 import PortalAPI
 import Primitives
+import Tenancy
 import Text
 import WireProtocol
 
@@ -48,12 +49,7 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             valueName: "type"))
     var type: String?
 
-    @Flag(help: "Wait for the consumers to stop, also without a terminal or in a dry run.")
-    var wait = false
-
-    @Option(help: ArgumentHelp("How long to wait for the consumers to stop.", valueName: "duration"))
-    var timeout = DurationArgument(milliseconds: 600_000)
-
+    @OptionGroup var patience: GroupWaitOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var team: TeamOptions
     @OptionGroup var common: CommonOptions
@@ -71,7 +67,9 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             context.console.note("--to is \(TimeText.format(target.kind == .timestamp ? target.timestamp : age))")
         }
         let selection = topic.map(\.message)
-        let planned = try await planOnceStopped(cluster, selection, in: context)
+        let planned = try await patience.onceStopped(id, isDryRun: confirmation.validateOnly, in: context) {
+            try await reset(cluster, selection, target, validateOnly: true)
+        }
         let plan = planned.partitions
         if let doubt = target.doubt(typedAs: to.text, reaching: plan.map(\.newOffset.rawValue), at: Date.timestamp) {
             throw Failure.usage("'\(to.text)' \(doubt): write one of these")
@@ -96,27 +94,6 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
             "Move the offsets?", unless: confirmation.yes)
         let done = try await reset(cluster, selection, target, validateOnly: false).partitions
         try await show(done, OffsetResetReport(resets: done, isPlan: false, newType: new), cluster, context)
-    }
-
-    /// The reason of the refusal for a group that has members.
-    static let membersReason = "NON_EMPTY_GROUP"
-
-    private func planOnceStopped(
-        _ cluster: some ClusterSession, _ selection: [Admin.TopicPartitions], in context: CommandEnvironment
-    ) async throws -> Admin.GroupOffsetResetResponse {
-        let waits = wait || (context.terminal.isInteractive && !confirmation.validateOnly)
-        let start = ContinuousClock.now
-        var hasTold = false
-        while true {
-            do {
-                return try await reset(cluster, selection, to.target, validateOnly: true)
-            } catch let error as RPCError where error.reason == Self.membersReason {
-                guard waits, start.duration(to: .now) < .milliseconds(timeout.milliseconds) else { throw error }
-                if !hasTold { context.console.note("waiting for the consumers of group \(id) to stop".printable) }
-                hasTold = true
-                try await Task.sleep(for: .seconds(1))
-            }
-        }
     }
 
     /// How long to retry. A cluster's first group creates its coordinator, which takes a moment.
@@ -149,6 +126,42 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
     ) async throws {
         try await cluster.show(resets, report, as: common.output, in: context) {
             .other("\($0.topic)-\($0.partition)")
+        }
+    }
+}
+
+/// The wait of a command that needs a group without members.
+struct GroupWaitOptions: ParsableArguments {
+    /// The reason of the refusal for a group that has members.
+    static let membersReason = "NON_EMPTY_GROUP"
+
+    @Flag(help: "Wait for the consumers to stop, also without a terminal or in a dry run.")
+    var wait = false
+
+    @Option(help: ArgumentHelp("How long to wait for the consumers to stop.", valueName: "duration"))
+    var timeout = DurationArgument(milliseconds: 600_000)
+
+    /// Repeats `plan` while it is refused for the group's members.
+    func onceStopped<Plan>(
+        _ group: String, isDryRun: Bool, in context: CommandEnvironment, _ plan: () async throws -> Plan
+    )
+        async throws -> Plan
+    {
+        let waits = wait || (context.terminal.isInteractive && !isDryRun)
+        let start = ContinuousClock.now
+        var hasTold = false
+        while true {
+            do {
+                return try await plan()
+            } catch
+                where (error as? RPCError)?.reason == Self.membersReason
+                || (error as? PortalRefusal)?.problem.code == ProblemCode(.hasMembers)
+            {
+                guard waits, start.duration(to: .now) < .milliseconds(timeout.milliseconds) else { throw error }
+                if !hasTold { context.console.note("waiting for the consumers of group \(group) to stop".printable) }
+                hasTold = true
+                try await Task.sleep(for: .seconds(1))
+            }
         }
     }
 }

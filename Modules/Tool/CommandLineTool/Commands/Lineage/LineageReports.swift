@@ -15,7 +15,9 @@ extension LineageBody: Tabular {
         return .sections(
             ["\(topic.printable), as seen from \(from) to \(to)"],
             sources.isEmpty ? ["no client was seen writing it"] : sources,
-            sinks.isEmpty ? ["no client was seen reading it"] : sinks, graph.isTruncated ? truncation : [])
+            sinks.isEmpty ? ["no client was seen reading it"] : sinks,
+            (copies ?? []).map { "records of \($0.from) were copied to \($0.to)".printable },
+            graph.isTruncated ? truncation : [])
     }
 
     private func systems(beyond edge: LineageArrow) -> [LineageSystem] {

@@ -15,7 +15,26 @@ struct RecordCommand: ParsableCommand {
               myelin record search shop.orders --key 4711
               myelin record send shop.orders --key 4711 --value '{"id": 4711}'
             """,
-        subcommands: [RecordFind.self, RecordShow.self, RecordSend.self])
+        subcommands: [RecordFind.self, RecordShow.self, RecordSend.self, RecordResend.self, RecordTraceCommand.self])
+}
+
+/// The conditions on a record's content.
+struct RecordConditions: ParsableArguments {
+    @Option(help: "The whole key.")
+    var key: String?
+
+    @Option(help: ArgumentHelp("A part of the key, the value or a header's value.", valueName: "text"))
+    var contains: String?
+
+    @Option(help: ArgumentHelp("Comparisons of the value's fields, as 'cents > 2500'.", valueName: "condition"))
+    var field: String?
+
+    @Option(help: ArgumentHelp("A header, with its value or without.", valueName: "name=value"))
+    var header: String?
+
+    func added<Answer>(to call: PortalCall<Answer>) -> PortalCall<Answer> {
+        call.adding("key", key).adding("contains", contains).adding("field", field).adding("header", header)
+    }
 }
 
 struct RecordFind: ParsableCommand, PortalCommand {
@@ -32,17 +51,7 @@ struct RecordFind: ParsableCommand, PortalCommand {
 
     @OptionGroup var topic: PortalTopicArgument
 
-    @Option(help: "The whole key.")
-    var key: String?
-
-    @Option(help: ArgumentHelp("A part of the key, the value or a header's value.", valueName: "text"))
-    var contains: String?
-
-    @Option(help: ArgumentHelp("Comparisons of the value's fields, as 'cents > 2500'.", valueName: "condition"))
-    var field: String?
-
-    @Option(help: ArgumentHelp("A header, with its value or without.", valueName: "name=value"))
-    var header: String?
+    @OptionGroup var conditions: RecordConditions
 
     @Option(help: ArgumentHelp("The earliest timestamp: a time, a date, or an age such as 2h.", valueName: "time"))
     var from: String?
@@ -99,11 +108,11 @@ struct RecordFind: ParsableCommand, PortalCommand {
 
     private func call(for count: Int, at cursor: String?) -> PortalCall<RecordList> {
         let query: KeyValuePairs<String, String?> = [
-            "environment": topic.environment.environment, "key": key, "contains": contains, "field": field,
-            "header": header, "from": from, "to": to, "partition": partition, "offset": offset, "order": order,
+            "environment": topic.environment.environment, "from": from, "to": to, "partition": partition,
+            "offset": offset, "order": order,
             "limit": "\(count)", "cursor": cursor,
         ]
-        return PortalCall(RecordEndpoints.records, topic.name, query: query)
+        return conditions.added(to: PortalCall(RecordEndpoints.records, topic.name, query: query))
     }
 
     private struct Part: Decodable {
@@ -164,18 +173,110 @@ struct RecordSend: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var headers: [String: String] = [:]
-        for text in header {
-            let name = String(text.prefix { $0 != "=" })
-            guard name.count < text.count, headers[name] == nil else {
-                throw Failure.usage("--header needs name=value, and each name once: '\(text)'")
-            }
-            headers[name] = String(text.dropFirst(name.count + 1))
-        }
-        let record = NewRecord(key: key, value: value, headers: headers, isTombstone: tombstone, partition: partition)
+        let record = NewRecord(
+            key: key, value: value, headers: try headers(header), isTombstone: tombstone, partition: partition)
         let sent = try await portal.verbatim(topic.call(RecordEndpoints.send, body: record))
         try context.show(sent, as: common.output)
     }
+}
+
+struct RecordResend: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resend", abstract: "Sends one record again, with changes.",
+        discussion: """
+            What you do not change is sent as it is stored, also its masked and encrypted values. The new record has the \
+            present time, and the original stays. A dead letter goes to its original topic.
+
+            EXAMPLES:
+              myelin record resend shop.orders --partition 2 --offset 41 --value '{"id": 4711, "total": 10}'
+              myelin record resend shop.orders --partition 2 --offset 41 --target shop.orders-test
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Option(help: ArgumentHelp("The record's partition.", valueName: "number"))
+    var partition: Int32
+
+    @Option(help: ArgumentHelp("The record's offset.", valueName: "number"))
+    var offset: Int64
+
+    @Option(help: "The new key. An empty one removes the key.")
+    var key: String?
+
+    @Option(help: "The new value; JSON if the topic has a schema.")
+    var value: String?
+
+    @Option(help: ArgumentHelp("Sets a header. Can be repeated.", valueName: "name=value"))
+    var header: [String] = []
+
+    @Option(help: ArgumentHelp("Leaves a header out. Can be repeated.", valueName: "name"))
+    var removeHeader: [String] = []
+
+    @Flag(help: "Sends no value, which deletes the key in a compacted topic.")
+    var tombstone = false
+
+    @Option(
+        help: ArgumentHelp("Another topic, which then becomes a copy of this one.", valueName: "topic"),
+        completion: .topics)
+    var target: String?
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var edit = RecordEdit()
+        (edit.target, edit.key, edit.value, edit.isTombstone) = (target, key, value, tombstone)
+        (edit.headers, edit.removedHeaders) = (try headers(header), removeHeader)
+        let sent = try await portal.verbatim(
+            topic.call(RecordEndpoints.resend, "\(partition)", "\(offset)", body: edit))
+        try context.show(sent, as: common.output)
+    }
+}
+
+struct RecordTraceCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "trace", abstract: "Follows an id through the topics of a lineage.",
+        discussion: """
+            Searches the topic, those upstream and downstream, and their dead letters and copies. The status is 1 if a \
+            topic was not searched to its end.
+
+            EXAMPLES:
+              myelin record trace shop.orders o-4711 --from 2h
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Argument(help: "A whole word or number in a key, a value or a header's value.")
+    var id: String
+
+    @Option(help: ArgumentHelp("The earliest timestamp: a time, a date, or an age such as 2h.", valueName: "time"))
+    var from: String?
+
+    @Option(help: ArgumentHelp("The latest timestamp.", valueName: "time"))
+    var to: String?
+
+    @Option(help: "How many topics in a row to follow, from 1 to 10.")
+    var depth = 10
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let call = topic.call(RecordEndpoints.trace).adding("id", id).adding("from", from).adding("to", to)
+        let trace = try await portal.verbatim(call.adding("depth", "\(depth)"))
+        try context.show(trace, as: common.output)
+        if !trace.isComplete { throw UnhealthyResult() }
+    }
+}
+
+private func headers(_ header: [String]) throws -> [String: String] {
+    var headers: [String: String] = [:]
+    for text in header {
+        let name = String(text.prefix { $0 != "=" })
+        guard name.count < text.count, headers[name] == nil else {
+            throw Failure.usage("--header needs name=value, and each name once: '\(text)'")
+        }
+        headers[name] = String(text.dropFirst(name.count + 1))
+    }
+    return headers
 }
 
 extension PortalSession {
@@ -209,4 +310,24 @@ extension RecordView: TableRow, Tabular {
 
 extension SentRecord: Tabular {
     func lines(on terminal: Terminal) -> [String] { ["stored at offset \(offset) of partition \(partition)"] }
+}
+
+extension ResentRecord: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        let place = offset.map { " at offset \($0) of partition \(partition ?? 0)" } ?? ""
+        return ["stored in \(topic)\(place)".printable]
+    }
+}
+
+extension RecordTrace: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        let sections = topics.flatMap { topic -> [String] in
+            let side = topic.distance == 0 ? "" : topic.distance < 0 ? " (upstream)" : " (downstream)"
+            let found =
+                topic.records.isEmpty && topic.gap != nil ? "" : ": \(Wording.count(topic.records.count, "record"))"
+            let gap = [topic.gap].compactMap(\.self).asWarnings
+            return ["", "\(topic.name)\(side)\(found)".printable] + gap + topic.records.lines(on: terminal)
+        }
+        return .sections(Array(sections.dropFirst()), gaps.asWarnings)
+    }
 }

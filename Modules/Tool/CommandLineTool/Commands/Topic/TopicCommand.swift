@@ -7,7 +7,8 @@ struct TopicCommand: ParsableCommand {
         commandName: "topic", abstract: "Manages topics, and produces and consumes records.",
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self, TopicDelete.self, TopicProduce.self,
-            TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
+            TopicConsume.self, TopicCopy.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self,
+            TopicPromote.self,
             TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicPlaces.self,
             TopicTraffic.self, TopicErase.self, TopicErasures.self, TopicCertificate.self, TopicWorkersCommand.self,
             TopicCostsCommand.self, TopicReplication.self,

@@ -14,12 +14,12 @@ struct GroupPaceTests {
         var read: Double? { group?.presentRates?.read }
 
         /// The group reads two topics alike, and each gets 100 records a second.
-        mutating func note(committed: Int64, at second: Int64) {
+        mutating func note(committed: Int64, at second: Int64, hasMembers: Bool = true) {
             let partition = PartitionLag(
                 0, committed: committed, end: 100 * second, lag: 1_000, lagMilliseconds: 90_000)
             var reading = GroupStatus(
                 "pay.bill", in: "production", state: "Stable",
-                members: [GroupStatus.Member(id: "m", clientID: "c", host: "h", assignment: [:])],
+                members: hasMembers ? [GroupStatus.Member(id: "m", clientID: "c", host: "h", assignment: [:])] : [],
                 topics: [TopicLag("orders", [partition]), TopicLag("refunds", [partition])],
                 at: Timestamp(second * 1_000))
             if let group {
@@ -52,6 +52,18 @@ struct GroupPaceTests {
         let group = try #require(watch.group)
         #expect(group.rates.map { $0.read > $0.written } == true)
         #expect(group.cause == .slowerThanWriters(read: 20, written: 200))
+    }
+
+    @Test("a forward reset counts as no record, but the commits of consumers that never join do")
+    func reset() {
+        var watch = Watch()
+        watch.note(committed: 0, at: 0, hasMembers: false)
+        watch.note(committed: 1_000, at: 20, hasMembers: false)
+        watch.pace.noteReset()
+        watch.note(committed: 2_000, at: 40, hasMembers: false)
+        #expect(watch.read == 0)
+        watch.note(committed: 2_100, at: 50, hasMembers: false)
+        #expect(watch.read == 4)
     }
 
     @Test("a replay counts as no record, and the rates are unknown during and just after an outage")
