@@ -18,6 +18,7 @@
   - guides/http.md
   - guides/topics.md
   - guides/consumer-groups.md
+  - guides/alerts.md
   - guides/queues.md
   - guides/transactions.md
   - guides/schemas.md

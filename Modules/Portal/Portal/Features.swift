@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AlertsPortal
 internal import CommunityPortal
 internal import ConnectPortal
 internal import DirectoryPortal
@@ -13,7 +14,7 @@ internal import SubscriptionsPortal
 extension Feature {
     /// The one list of the portal's features.
     package static let all: [Feature] = [
-        .connect, .subscriptions, .community, .reviews, .sso, .directory, .encryption, .postgres,
+        .connect, .subscriptions, .alerts, .community, .reviews, .sso, .directory, .encryption, .postgres,
     ]
 }
 

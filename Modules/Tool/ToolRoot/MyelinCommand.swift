@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AlertsCommands
 package import ArgumentParser
 import BuildStamp
 import CommandLineTool
@@ -46,7 +47,7 @@ struct MyelinCommand: ParsableCommand {
         "Iceberg tables and SQL": CoreCommands.lake,
         "Tiered storage and disaster recovery": CoreCommands.recovery,
         "Security and compliance": CoreCommands.security + reviewCommands + encryptionCommands,
-        "Multi-tenancy and self-service": CoreCommands.selfService,
+        "Multi-tenancy and self-service": CoreCommands.selfService + alertCommands,
         "GitOps": CoreCommands.gitOps,
         "Data governance": CoreCommands.governance,
         "Chargeback": CoreCommands.chargeback,

@@ -35,5 +35,6 @@ def before_call(context: Any, case: Any, **options: Any) -> None:
     if isinstance(case.body, dict) and isinstance(url := case.body.get("url"), str):
         path = quote(url[:50], safe="", errors="replace")
         case.body = case.body | {"url": f"{RECEIVER}/{path}" if is_valid else "no address"}
-    elif case.path.endswith(("/webhooks", "/connect", "/subscriptions", "/{subscription}")) and isinstance(case.body, str | bytes):
+    elif isinstance(case.body, str | bytes) and case.path.endswith(
+            ("/webhooks", "/{webhook}", "/connect", "/subscriptions", "/{subscription}")):
         case.body = []

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import PortalService
 package import Tenancy
 
 /// A page of the core to which a feature can add.
@@ -9,6 +10,10 @@ package enum CorePage: Sendable {
     case application(ClientApplication)
     /// - Parameter standsAlone: False for the only topic of a product, whose page has most of what people want.
     case topic(String, standsAlone: Bool)
+    /// The header of a topic's overview, which shows the buttons.
+    case topicHead(TopicView)
+    /// The page shows the buttons in its header.
+    case group(SeenGroup)
     /// The schema of a topic's values, if it has one.
     case schema(OwnedTopic)
     case product(String)

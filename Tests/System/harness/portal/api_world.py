@@ -198,6 +198,11 @@ class World:
         present = self.admin.get(f"tenants/{self.tenant}/derived-topics").json()["items"]
         return present[0]["name"] if present else self._made("derived-topics", query=self.derived_query)
 
+    def _alert(self) -> str:
+        """All calls share one until it is deleted, because a tenant can have only a few."""
+        present = self.admin.get(f"tenants/{self.tenant}/alerts").json()["items"]
+        return present[0]["name"] if present else self._made("alerts", measure="lag", target="readers")
+
     def _subscription(self) -> str:
         """All calls share one until it is deleted, because a tenant can have only a few."""
         present = self.admin.get(f"tenants/{self.tenant}/subscriptions").json()["items"]
@@ -275,6 +280,7 @@ class World:
             "sink": self._sink,
             "derived": self._derived,
             "subscription": self._subscription,
+            "alert": self._alert,
             "key": lambda: 1,
             "identity": self._identity,
             "delegation": self._delegation,
@@ -332,6 +338,8 @@ def body_of(document, operation, world):
         return {"topics": [world.lasting_topic]}
     if reference.endswith("/NewSubscription"):
         return {"name": f"new{next(numbers)}", "topic": world.thing("topic", "", "admin"), "url": world.hook}
+    if reference.endswith(("/NewAlert", "/AlertEdit")):
+        del body["webhook"]
     if reference.endswith("/SubscriptionEdit"):
         return {"url": world.hook}
     if reference.endswith("/NewFlinkJob"):

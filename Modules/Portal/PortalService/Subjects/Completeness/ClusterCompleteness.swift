@@ -51,7 +51,8 @@ package struct ClusterCompleteness: ClusterPart {
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
         else { throw TenancyRefusal.notFound("topic", name: topic) }
         if let error = description.error { throw error }
-        let reportedUntil = clock.now.advanced(byMilliseconds: -(await reportDelay(of: description)))
+        let brokers = Set(description.partitions.flatMap(\.inSyncReplicas).map(\.rawValue))
+        let reportedUntil = clock.now.advanced(byMilliseconds: -(await reportDelay(of: brokers)))
         var evidence = try await evidence(of: description, since: times.lowerBound)
         // The positions are fetched after the logs' starts. Otherwise records could seem to have expired unread that
         // the group read in between.
@@ -74,10 +75,9 @@ package struct ClusterCompleteness: ClusterPart {
             freshness: Freshness(of: evidence, at: clock.now), impairment: health.impairment(of: topic))
     }
 
-    /// The milliseconds within which the brokers of a topic report a read.
-    private func reportDelay(of topic: Admin.TopicDescription) async -> Int64 {
-        let brokers = Set(topic.partitions.flatMap(\.inSyncReplicas)).map { Admin.ConfigResource.broker($0.rawValue) }
-        let configs = try? await admin.describeConfigs(brokers, names: [Self.intervalSetting])
+    /// The milliseconds within which these brokers report a read or a write.
+    func reportDelay(of brokers: some Sequence<Int32>) async -> Int64 {
+        let configs = try? await admin.describeConfigs(brokers.map { .broker($0) }, names: [Self.intervalSetting])
         let intervals = configs?.map { $0.entries.first?.value.flatMap { Int64($0) } ?? Self.intervalMillisecondsMax }
         return (intervals?.max() ?? Self.intervalMillisecondsMax) + Self.reportMilliseconds
     }

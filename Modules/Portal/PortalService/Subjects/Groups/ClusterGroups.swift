@@ -69,6 +69,24 @@ package struct ClusterGroups: ClusterPart {
         return missing
     }
 
+    /// The latest readings of some groups, and the names that the cluster does not have. A group is in neither while
+    /// its broker does not answer. Only the groups that the job leaves out cost calls, and a hundred share each.
+    package func lastSeen(_ names: Set<String>) async -> (groups: [String: GroupStatus], missing: Set<String>) {
+        var gone: Set<String> = []
+        if health.answers, !names.isEmpty, let absent = try? await cluster.within(.call, { try await missing(among: names) }) {
+            gone = Set(absent)
+            let others = names.subtracting(await memory.names + absent).sorted()
+            try? await cluster.within(.call) {
+                for start in stride(from: 0, to: others.count, by: Self.groupBatchCount) {
+                    try await read(groups: Array(others[start...].prefix(Self.groupBatchCount)))
+                }
+            }
+        }
+        var groups: [String: GroupStatus] = [:]
+        for name in names { groups[name] = await memory.group(name) }
+        return (groups, gone)
+    }
+
     /// - Returns: Why a group could not be read; nil if each was read or does not exist.
     @discardableResult
     private func read(groups names: [String]) async throws -> RPCError? {

@@ -116,7 +116,7 @@ package struct MapService: SubjectService {
         for group in groups where !group.isStale && !group.isAbandoned {
             for topic in group.topics {
                 // The team of a topic may not learn how the group fares in other topics.
-                let cause = group.limited(to: [topic.name]).cause
+                let cause = group.lastingCause(in: topic)
                 guard cause != .unknown else { continue }
                 lags[group.name, default: [:]][topic.name] = CompanyGraph.Lag(
                     group: group.name, team: holdsName[group.claimant] == true ? group.claimant : "",
@@ -149,5 +149,16 @@ extension GroupStatus {
     /// health of its own.
     package var isManaged: Bool {
         members.isEmpty && [DerivedTopic.groupSuffix, Sink.groupSuffix].contains(where: name.hasSuffix)
+    }
+}
+
+extension GroupStatus {
+    /// The cause of the lag in one topic. A consumer that crashes on a record keeps its group rebalancing, which counts
+    /// as stuck after the two minutes that a running group gets.
+    package func lastingCause(in topic: TopicLag) -> LagCause {
+        let cause = limited(to: [topic.name]).cause
+        let waiting = topic.partitions.first { $0.waitMilliseconds(at: seenAt) >= 120_000 }
+        guard cause == .rebalancing, let waiting else { return cause }
+        return .stuck(topic: topic.name, partition: waiting.index)
     }
 }

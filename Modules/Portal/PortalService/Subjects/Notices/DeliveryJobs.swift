@@ -124,8 +124,12 @@ extension PortalWorker {
 
 extension Messenger {
     func mail(_ notice: Notice, to email: String, id: String, isAwaited: Bool = true) async throws {
+        // A client chooses its id and its group's name, and must not add lines of its own.
+        func line(_ text: String) -> String {
+            String(text.map { $0.isNewline || $0.unicodeScalars.first?.properties.generalCategory == .control ? " " : $0 })
+        }
         let text = """
-            \(notice.text)
+            \(line(notice.text))
 
             \(portal)\(notice.path)
 
@@ -134,9 +138,8 @@ extension Messenger {
 
             """
         try await mail(
-            to: email, subject: "[Myelin] \(notice.type.title(about: notice.about, among: features))", text: text,
-            id: id,
-            isAwaited: isAwaited)
+            to: email, subject: "[Myelin] \(line(notice.type.title(about: notice.about, among: features)))", text: text,
+            id: id, isAwaited: isAwaited)
     }
 }
 

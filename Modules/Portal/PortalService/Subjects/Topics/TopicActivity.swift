@@ -47,6 +47,9 @@ extension TopicActivity {
 final class ActivityMemory: Sendable {
     /// By the id of the topic's row.
     let topics = Mutex<[String: (id: TopicID, activity: TopicActivity)]>([:])
+    /// By the id of the topic's row. A nil rhythm says that the writes up to that time had none.
+    let rhythms = Mutex<[String: (writtenAt: Timestamp, rhythm: WriteRhythm?)]>([:])
+    let reportDelay = Mutex<(uptime: Duration, milliseconds: Int64)?>(nil)
     /// Serves all rows of a page, so that the reports are added up once.
     fileprivate let writeRates = Mutex<(uptime: Duration, rates: [MeteredTopic: Double]?)?>(nil)
 }

@@ -38,7 +38,10 @@ struct WebhookBody {
     }
 
     private var details: [String: String] {
-        guard let request else { return ["tenant": message.notice?.tenant ?? "", "text": text, "link": link] }
+        guard let request else {
+            let notice = message.notice
+            return ["tenant": notice?.tenant ?? "", "about": notice?.about ?? "", "text": text, "link": link]
+        }
         var details = [
             "request": request.id, "state": request.state.rawValue, "tenant": request.tenant,
             "topic": request.product == nil && request.identity == nil ? request.topicName : "",

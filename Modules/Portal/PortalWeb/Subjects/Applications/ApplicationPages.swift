@@ -81,7 +81,7 @@ struct ApplicationPages: SubjectPages {
         let head = PageHead(
             heading: user, tags: [Tag(application.title)] + environmentTags(environment),
             note: "Created by \(application.createdBy) on \(Words.date(application.createdAt))",
-            buttons: [PageLink("Team \(team)", TenantPath.page(team), icon: .team)]
+            buttons: [PageLink("Team \(team)", TenantPath.page(team), icon: .team)] + added.buttons
                 + (application.program == .client || added.isManaged ? [] : [settings]),
             mainAction: application.program == .flink ? PageLink("Write a script", script) : nil)
         let trouble = application.trouble.map {

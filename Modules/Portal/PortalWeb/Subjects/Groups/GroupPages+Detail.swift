@@ -28,6 +28,7 @@ extension GroupPages {
         } else if seen.mayEdit {
             head.mainAction = PageLink("Replay", href(GroupPath.replay(of: group.name), in: environment))
         }
+        head.buttons += try await frame.additions(to: .group(seen), visit).buttons
         let isMember = seen.role != nil
         let next = isMember ? await nextRecordPanel(of: group, maySkip: seen.mayEdit && derived == nil, visit) : nil
         let stuck = (isMember ? group.stuckPlace : nil).map {

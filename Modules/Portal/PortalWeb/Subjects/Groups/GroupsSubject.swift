@@ -19,7 +19,7 @@ package enum GroupPath {
     static func deadLetter(of group: String) -> PagePath { PagePath("groups", step(group), "dead-letter") }
     static func delete(_ name: String) -> PagePath { PagePath("groups", step(name), "delete") }
     static func consumers(of topic: String) -> PagePath { PagePath("topics", topic, "groups") }
-    static func deadLetters(in topic: String) -> PagePath { PagePath("topics", topic, "dead-letters") }
+    package static func deadLetters(in topic: String) -> PagePath { PagePath("topics", topic, "dead-letters") }
 
     private static func step(_ name: String) -> String { name == ":group" ? name : name.formEncoded }
 }

@@ -9,7 +9,7 @@ internal import Text
 /// Collects "Needs attention" on Home. Each row has one next action.
 struct AttentionPanel {
     private static let rowCountMax = 6
-    /// The most rows for lagging groups, and the most for findings. One further row leads to the others.
+    /// The most rows for findings, lagging groups or silent topics. One further row leads to the others.
     private static let kindCountMax = 2
     /// The default period of the page of idle resources.
     private static let idleDayCount: Int64 = 30
@@ -100,6 +100,16 @@ struct AttentionPanel {
                 action: PageLink("Review topic", choice.inEnvironment(RetirementPath.idle))))
     }
 
+    mutating func add(_ silent: [SilentTopic]) {
+        for each in silent.prefix(Self.kindCountMax) {
+            rows.append(
+                Attention(
+                    .topic, .warning, "\(each.topic.name) has fallen silent", cause: each.summary,
+                    action: PageLink("Inspect topic", choice.inEnvironment(TopicPath.page(each.topic.name)))))
+        }
+        addRest(silent.count, "silent topic", .topic, PageLink("Show topics", choice.inEnvironment(TopicPath.list)))
+    }
+
     /// - Parameter requests: The open ones that the viewer has made.
     mutating func add(asked requests: [ApprovalRequest]) {
         for request in requests {
@@ -127,12 +137,13 @@ struct NoticeLook {
     let action: String
 
     init(_ notice: Notice) {
-        let subject = notice.type.rawValue.prefix { $0 != "." }
+        let subject = notice.type.category
         tone = ["request", "join"].contains(subject) ? .sensitive : notice.tone
         (icon, action) =
             switch subject {
             case "request", "join": (.key, "Review request")
             case "access", "token": (.key, "Review access")
+            case "alert": (.bell, "Inspect")
             case "budget": (.insights, "Review costs")
             case "group": (.warn, "Inspect group")
             case "objective": (.clock, "Review SLO")

@@ -34,7 +34,7 @@ extension HomePages {
         }
         let clients = try await troubled
         if showsMap || !notices.isEmpty || !overview.asked.isEmpty || !clients.rows.isEmpty {
-            let attention = try await attention(notices, clients, overview, map, choice, visit)
+            let attention = try await attention(notices, clients, overview, figures, map, choice, visit)
             parts.append(Stack([attention, try await activity(notices, map, choice, visit)], as: .two))
         }
         let seconds = map == nil ? Self.buildingSeconds : try service.map.refreshSeconds(in: visit.environment)
@@ -82,7 +82,8 @@ extension HomePages {
     }
 
     private func attention(
-        _ notices: [Notice], _ clients: (rows: [Attention], isChecked: Bool), _ overview: Overview, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
+        _ notices: [Notice], _ clients: (rows: [Attention], isChecked: Bool), _ overview: Overview,
+        _ figures: TeamFigures, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
     ) async throws -> Panel {
         var rows = AttentionPanel(choice)
         rows.add(clients: clients.rows, areChecked: clients.isChecked)
@@ -90,6 +91,11 @@ extension HomePages {
         if visit.account.isPlatformAdmin {
             rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value)
         }
+        let topics = visit.account.isPlatformAdmin ? nil : figures.topics.map(\.topic)
+        let silent = await unlessSlow {
+            try await service.topics.silentTopics(among: topics, in: visit.environment, for: visit.account)
+        }
+        rows.add(silent ?? [])
         if let map { rows.add(map, at: service.clock.now) }
         rows.add(asked: overview.asked)
         return rows.panel

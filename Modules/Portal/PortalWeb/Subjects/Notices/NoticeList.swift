@@ -45,7 +45,7 @@ extension Notice {
 
     var tone: Tone {
         let isHarm = [.budgetExceeded, .groupStalled, .clusterUnhealthy, .jobFailing].contains(type)
-        return isHarm ? .bad : wantsAttention ? .warning : .neutral
+        return isHarm || type.rawValue == "alert.firing" ? .bad : wantsAttention ? .warning : .neutral
     }
 
     /// A budget's text keeps the API's word for a team, because webhooks carry it.

@@ -45,8 +45,8 @@ struct TopicFrame {
     private var environment: String { view?.topic.environment ?? details?.product.environment ?? "" }
     private var name: String { (namesProduct ? details?.product.name : view?.topic.name) ?? "" }
 
-    func page(_ parts: [(any PageContent)?]) -> PageAnswer {
-        var head = PageHead(heading: name, tags: tags, note: note, buttons: buttons, mainAction: mainAction)
+    func page(_ parts: [(any PageContent)?], buttons added: [PageLink] = []) -> PageAnswer {
+        var head = PageHead(heading: name, tags: tags, note: note, buttons: added + buttons, mainAction: mainAction)
         var siblings: [PageLink] = []
         var title: String?
         for (label, sections) in Self.tabs {
@@ -181,12 +181,12 @@ struct TopicAlerts: PageContent {
 
 extension TopicPages {
     /// A page of a topic, in its frame.
-    func topicPage(_ tab: TopicTab, of view: TopicView, _ visit: Visit, _ content: any PageContent) -> PageAnswer {
+    func topicPage(_ tab: TopicTab, of view: TopicView, _ visit: Visit, _ content: any PageContent, buttons: [PageLink] = []) -> PageAnswer {
         let namesProduct = view.asProduct != nil && visit.path.steps.first == ProductPath.list.steps.first
         return TopicFrame(
             pages: self, open: .topic(tab), view: view, details: view.asProduct, namesProduct: namesProduct
         )
-        .page([alerts(view, visit), content])
+        .page([alerts(view, visit), content], buttons: buttons)
     }
 
     func tags(_ topic: OwnedTopic, isRetiring: Bool) -> [Tag] {

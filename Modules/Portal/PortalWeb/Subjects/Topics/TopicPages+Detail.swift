@@ -65,14 +65,16 @@ extension TopicPages {
         var parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            product?.alert, try await DerivedPages(self).origin(of: view, for: account),
+            await silenceNote(of: view, for: account), product?.alert, try await DerivedPages(self).origin(of: view, for: account),
             Tiles(facts.compactMap(\.self)),
         ]
         parts += [Stack.row(await chart, about), product?.moves]
         parts += [Stack.row(latest?.card, await schemas), Stack.row(product?.quality, try await consumers)]
         parts += [try await clients, await storage, Stack.row(await savings, await cost?.panel)]
         parts += [try await RegionPages(self).copiesPanel(of: view, for: account), await places, try await programs]
-        return topicPage(.overview, of: view, visit, Stack(parts + (product?.additions ?? []) + added.panels))
+        let buttons = try await frame.additions(to: .topicHead(view), visit).buttons
+        let content = Stack(parts + (product?.additions ?? []) + added.panels)
+        return topicPage(.overview, of: view, visit, content, buttons: buttons)
     }
 
     /// Whether a topic has a record that the account may see.

@@ -11,6 +11,11 @@ struct WebhookPages: SubjectPages {
         [
             .get(WebhookPath.list(of: ":team")) { try await showWebhooks($0) },
             .post(WebhookPath.list(of: ":team"), addWebhook),
+            .post(WebhookPath.edit(of: ":team", ":webhook")) { visit in
+                let edit = WebhookEdit(notices: Webhook.notices(in: visit.values["notices"]))
+                _ = try await service.webhooks.edit(try visit.part("webhook"), edit, by: visit.account)
+                return .seeOther(WebhookPath.list(of: try visit.part("team")), .saved)
+            },
             .post(WebhookPath.test(of: ":team", ":webhook")) { visit in
                 _ = try await service.webhooks.test(try visit.part("webhook"), by: visit.account)
                 return .seeOther(WebhookPath.list(of: try visit.part("team")))
@@ -28,8 +33,10 @@ struct WebhookPages: SubjectPages {
         guard word == nil || format != nil else {
             throw TenancyRefusal.invalid(field: "format", "is not one of the formats", validValue: "")
         }
-        let webhook = try await service.webhooks.add(
-            NewWebhook(url: visit.values["url"], format: format), of: try visit.part("team"), by: visit.account)
+        let new = NewWebhook(
+            url: visit.values["url"], format: format, name: visit.values.filled("name")?.lowercased(),
+            notices: visit.values.filled("notices").map(Webhook.notices))
+        let webhook = try await service.webhooks.add(new, of: try visit.part("team"), by: visit.account)
         // Slack and Teams check no signature.
         guard webhook.format == .standard else { return .seeOther(WebhookPath.list(of: webhook.tenant), .saved) }
         return try await showWebhooks(visit, fresh: webhook)
@@ -49,19 +56,29 @@ struct WebhookPages: SubjectPages {
                 help: "An incoming webhook of Slack, a workflow of Teams, or a server of your own.", isName: true,
                 autocomplete: "off"),
             .choice("format", "Format", "", formats),
+            .name("name", "Name", visit.values, help: "Alert rules refer to it by this, such as on-call.", isOptional: true),
+            noticesField([Webhook.allNotices]),
         ]
         parts.append(
             FormView(
                 heading: "Create webhook",
-                intro: "It gets each of the team’s notifications: requests, budget, SLOs, stalled consumer groups, "
-                    + "breaking schemas and retirements.", action: WebhookPath.list(of: name), csrf: csrf,
+                intro: "It gets the team’s notifications that you choose, and those of the alert rules that name it.", action: WebhookPath.list(of: name), csrf: csrf,
                 groups: [FormView.Group(fields: fields)], submit: "Create webhook", isPart: true))
         return .page(PageView(try await TenantPages(self).teamHead(name, visit), at: .teams, parts))
+    }
+
+    private func noticesField(_ notices: [String], idPrefix: String = "") -> FormField {
+        FormField(
+            name: "notices", label: "Notifications", value: Webhook.text(of: notices),
+            help: "“all”, “none”, or a list of categories and types, such as alert, group, request, budget.exceeded.",
+            isName: true, autocomplete: "off", idPrefix: idPrefix)
     }
 
     private func panel(of webhook: Webhook, showsSecret: Bool, csrf: String) -> Panel {
         let facts = Properties([
             ("URL", .init(webhook.url, isCode: true)),
+            ("Format", .init((webhook.format ?? .standard).label)),
+            ("Notifications", .init(Webhook.text(of: webhook.notices))),
             ("Last delivery", .init(trouble: webhook.trouble, attemptedAt: webhook.attemptedAt)),
         ])
         let secret = Stack([
@@ -73,8 +90,10 @@ struct WebhookPages: SubjectPages {
             PostButton(csrf: csrf, label: "Send test", href: WebhookPath.test(of: team, id), subject: webhook.url),
             PostButton(csrf: csrf, label: "Remove", href: WebhookPath.remove(of: team, id), subject: webhook.url),
         ]
-        return Panel(
-            (webhook.format ?? .standard).label, [facts, showsSecret ? secret : nil, ButtonRow(buttons: buttons)])
+        let choice = ActionView(
+            csrf: csrf, does: "Choose its notifications", consequence: "Alert rules that name it reach it in any case.",
+            button: "Save", href: WebhookPath.edit(of: team, id), fields: [noticesField(webhook.notices, idPrefix: "\(id)-")])
+        return Panel(webhook.name, [facts, showsSecret ? secret : nil, ButtonRow(buttons: buttons), choice])
     }
 }
 

@@ -19,6 +19,8 @@ package protocol DeclaredFeature: Sendable {
     static func known(of tenant: String, in environment: String, at portal: PortalSession) async throws -> Known
     /// `comparison.known(Self.self, of:)` has what the portal has.
     func changes(in comparison: Comparison, noting failures: inout Failures) -> [Change]
+    /// What `--prune` removes of a tenant that is listed at `place`. By default that is nothing.
+    func removals(of tenant: String, at place: String, in comparison: Comparison) throws -> [Change]
 
     /// Removes what a standalone node cannot create while it starts. By default that is nothing.
     ///
@@ -29,6 +31,7 @@ package protocol DeclaredFeature: Sendable {
 }
 
 extension DeclaredFeature {
+    package func removals(of tenant: String, at place: String, in comparison: Comparison) throws -> [Change] { [] }
     package mutating func skipAtStart() -> [String] { [] }
     package mutating func forget(applications: Set<String>) {}
 }
@@ -83,6 +86,21 @@ extension Comparison {
     /// Nil if the account belongs to no such tenant.
     package func known<Feature: DeclaredFeature>(_ feature: Feature.Type, of tenant: String) -> Feature.Known? {
         known.tenants[tenant]?.features.lazy.compactMap { $0.known as? Feature.Known }.first
+    }
+
+    /// The subjects of the changes by which a tenant gets a topic, or access to it.
+    package func subjects(giving tenant: String, topic: String) -> [String] {
+        let access = declared.access.filter { $0.application.tenant == tenant && $0.topic == topic }
+        return ["topic \(topic)"] + access.map { "\($0)" }
+    }
+
+    /// Nil in a plan, which reads no secrets.
+    package func secret(_ name: String, from source: SecretSource, at place: String) throws -> String? {
+        do {
+            return try secretsContext.map { try source.read(for: name, in: $0) }
+        } catch let failure as Failure {
+            throw Failure.usage("\(place): \(failure.message)")
+        }
     }
 
     /// What the portal has for all tenants that the files name, in no order.

@@ -206,7 +206,7 @@ extension DeclaredState.Application {
     fileprivate init(_ value: FileValue) throws {
         let (name, fields) = try value.item("an application", ["program", "sendsTo", "signature", "identities"])
         self.init(
-            name: try value.application(name), program: try fields["program"]?.word("program"), place: value.place)
+            name: try value.nameWithTenant(name), program: try fields["program"]?.word("program"), place: value.place)
         identities = try (fields["identities"]?.list("identities") ?? []).attemptEach(DeclaredState.Identity.init)
         guard let topic = fields["sendsTo"] else {
             if let signature = fields["signature"] { throw signature.wrong("'signature' needs 'sendsTo'") }
@@ -262,7 +262,7 @@ extension DeclaredState.Access {
             kind, ["application", "topic", "product", "operation", "masked", "purpose", "expires"])
         let product = try fields["product"]?.text("product")
         self.init(
-            application: try value.application(value.required("application", of: kind, in: fields)),
+            application: try value.nameWithTenant(value.required("application", of: kind, in: fields)),
             topic: try product == nil ? value.required("topic", of: kind, in: fields) : "", product: product,
             operation: try fields["operation"]?.word("operation") ?? .read,
             purpose: try value.required("purpose", of: kind, in: fields), place: value.place)
@@ -317,9 +317,9 @@ extension FileValue {
         return size
     }
 
-    fileprivate func application(_ text: String) throws -> ApplicationName {
+    package func nameWithTenant(_ text: String, of kind: String = "application") throws -> ApplicationName {
         guard let name = ApplicationName(text) else {
-            throw wrong("application '\(text)' lacks its tenant", advice: "Write it as payments.\(text).")
+            throw wrong("\(kind) '\(text)' lacks its tenant", advice: "Write it as payments.\(text).")
         }
         return name
     }

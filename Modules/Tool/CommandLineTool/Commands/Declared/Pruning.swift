@@ -3,8 +3,8 @@
 import PortalAPI
 import Tenancy
 
-/// Finds what `--prune` removes: the grants, identities, applications and members that the files of a tenant no longer
-/// name.
+/// Finds what `--prune` removes: the grants, identities, applications, members, webhooks and alert rules that the files
+/// of a tenant no longer name.
 ///
 /// Only the tenants in the list `tenants` are pruned, and only of what `myelin export` would write for them.
 struct Pruning {
@@ -32,7 +32,7 @@ struct Pruning {
                     "the files list no tenant, so --prune cannot tell what they are meant to cover",
                     advice: ["Check that the files are complete, and list the team under 'tenants'."]))
         }
-        return [grants, identities, applications, members].flatMap {
+        return [ofFeatures, grants, identities, applications, members].flatMap {
             failures.each(of: declared.tenants, $0).joined()
         }
     }
@@ -43,6 +43,11 @@ struct Pruning {
         return Set(named.map(\.tenant)).subtracting(declared.tenants.map(\.name)).sorted().map {
             "--prune removes no grant or application of \($0), because 'tenants' does not list it."
         }
+    }
+
+    /// In the reverse order of their creation.
+    private func ofFeatures(of tenant: DeclaredState.Tenant) throws -> [Change] {
+        try declared.features.reversed().flatMap { try $0.removals(of: tenant.name, at: tenant.place, in: comparison) }
     }
 
     /// The grants that the tenant holds. Open requests go too, or a later approval would grant what no file names.
@@ -161,6 +166,13 @@ struct Pruning {
         let withTopics = Set(declared.topics.map(\.owner))
         return declared.tenants.compactMap { tenant in
             let lostCount = [grants, applications].compactMap { try? $0(tenant) }.joined().count
+            let (featureCount, isNamed) = (
+                (try? ofFeatures(of: tenant))?.count ?? 0,
+                declared.features.flatMap(\.items).contains { $0.tenant == tenant.name }
+            )
+            if featureCount > Self.ordinaryRemovalCountMax, !isNamed {
+                return "The files name none of the alert rules and webhooks of \(tenant.name)."
+            }
             let keptCount = kept[tenant.name]?.count ?? 0
             let lacksTopics =
                 known.tenants[tenant.name]?.declarableTopics.isEmpty == false && !withTopics.contains(tenant.name)

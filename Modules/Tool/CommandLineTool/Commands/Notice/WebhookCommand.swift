@@ -13,7 +13,7 @@ struct WebhookCommand: ParsableCommand {
               myelin webhook add payments https://example.com/hooks
               myelin webhook list payments
             """,
-        subcommands: [WebhookList.self, WebhookAdd.self, WebhookTest.self, WebhookRemove.self],
+        subcommands: [WebhookList.self, WebhookAdd.self, WebhookEditCommand.self, WebhookTest.self, WebhookRemove.self],
         defaultSubcommand: WebhookList.self)
 }
 
@@ -42,6 +42,7 @@ struct WebhookAdd: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin webhook add payments https://example.com/hooks
               myelin webhook add payments https://chat.example.com/hooks/x7Kq --format slack
+              myelin webhook add payments https://example.com/pager --name on-call --notices alert,group.stalled
             """)
 
     @Argument(help: "Name of the tenant.", completion: .tenants)
@@ -50,6 +51,19 @@ struct WebhookAdd: ParsableCommand, PortalCommand {
     @Argument(help: "Where the notices are sent.")
     var url: String
 
+    @Option(help: "Name by which alert rules and files refer to it.")
+    var name: String?
+
+    @OptionGroup var options: WebhookOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let new = NewWebhook(url: url, format: options.format, name: name, notices: options.chosenNotices)
+        try context.show(try await portal.verbatim(PortalCall(WebhookEndpoints.addWebhook, tenant, body: new)), as: common.output)
+    }
+}
+
+struct WebhookOptions: ParsableArguments {
     @Option(
         help: "Form of the body: standard, slack or teams. Without it, the address decides.",
         transform: { word in
@@ -60,11 +74,39 @@ struct WebhookAdd: ParsableCommand, PortalCommand {
         })
     var format: Webhook.Format?
 
+    @Option(help: "The notices that it gets: all, none, or categories and types with commas between them.")
+    var notices: [String] = []
+
+    var chosenNotices: [String]? { notices.isEmpty ? nil : Webhook.notices(in: notices.joined(separator: ",")) }
+}
+
+struct WebhookEditCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "edit", abstract: "Changes a webhook's notices, address or format, and keeps its secret.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook edit fJ2bx7KqTzWa --notices alert,budget.exceeded
+              myelin webhook edit fJ2bx7KqTzWa --url https://example.com/v2/hooks
+            """)
+
+    @Argument(help: "Id of the webhook, from myelin webhook list.")
+    var id: String
+
+    @Option(help: "Where the notices are sent.")
+    var url: String?
+
+    @OptionGroup var options: WebhookOptions
     @OptionGroup var common: CommonPortalOptions
 
+    func validate() throws {
+        if url == nil, options.format == nil, options.notices.isEmpty {
+            throw ValidationError("give --notices, --url or --format")
+        }
+    }
+
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(WebhookEndpoints.addWebhook, tenant, body: NewWebhook(url: url, format: format))
-        try context.show(try await portal.verbatim(call), as: common.output)
+        let edit = WebhookEdit(url: url, format: options.format, notices: options.chosenNotices)
+        try context.show(try await portal.verbatim(PortalCall(WebhookEndpoints.editWebhook, id, body: edit)), as: common.output)
     }
 }
 
@@ -111,15 +153,27 @@ struct WebhookRemove: ParsableCommand, PortalCommand {
     }
 }
 
-extension WebhookView: TableRow {
-    static var columns: [Column] { [.text("ID"), .text("FORMAT"), .text("URL"), .text("LAST DELIVERY")] }
-    var cells: [Cell] { [Cell(id), Cell(format.rawValue), Cell(url ?? "-"), Cell(last)] }
+extension WebhookView: TableRow, Tabular {
+    static var columns: [Column] {
+        [.text("ID"), .text("NAME"), .text("FORMAT"), .text("URL"), .text("NOTICES"), .text("LAST DELIVERY")]
+    }
+
+    var cells: [Cell] {
+        [Cell(id), Cell(name), Cell(format.rawValue), Cell(url ?? "-"), Cell(Webhook.text(of: notices)), url == nil ? Cell("-") : Cell(last)]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        var facts = Facts()
+        facts.add(given: ["id": id, "name": name, "url": url, "format": format.rawValue, "notices": Webhook.text(of: notices)])
+        return facts.lines(on: terminal)
+    }
 }
 
 extension CreatedWebhook: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("id", Cell(id))
+        facts.add("name", Cell(name))
         facts.add("url", Cell(url))
         facts.add("secret", Cell(secret))
         return facts.lines(on: terminal) + (trouble.map { [$0] } ?? []).asWarnings

@@ -41,7 +41,7 @@ struct ConnectComparison {
             throw core.impossible(
                 worker.place, "a new address or user needs its password", advice: "Add 'password: {env: NAME}'.")
         }
-        body.password = try worker.password.flatMap { try secret("password", from: $0, at: worker.place) }
+        body.password = try worker.password.flatMap { try core.secret("password", from: $0, at: worker.place) }
         return Change(
             action: found == nil ? .create : .change, subject: "worker of \(worker.tenant)", fields: fields,
             call: PortalCall(
@@ -60,7 +60,7 @@ struct ConnectComparison {
         try check(connector, isAbsent: isAbsent)
         var config = connector.config
         for (setting, source) in connector.secrets.sorted(by: { $0.key < $1.key }) {
-            config[setting] = try secret(setting, from: source, at: connector.place)
+            config[setting] = try core.secret(setting, from: source, at: connector.place)
             fields.append(.secret(setting))
         }
         let body = ConnectorRequest(
@@ -99,14 +99,6 @@ struct ConnectComparison {
         }
         guard let (setting, problem) = problems.min(by: <) else { return }
         throw core.impossible(connector.place, "connector \(connector.name): '\(setting)' \(problem)")
-    }
-
-    private func secret(_ name: String, from source: SecretSource, at place: String) throws -> String? {
-        do {
-            return try core.secretsContext.map { try source.read(for: name, in: $0) }
-        } catch let failure as Failure {
-            throw Failure.usage("\(place): \(failure.message)")
-        }
     }
 }
 
