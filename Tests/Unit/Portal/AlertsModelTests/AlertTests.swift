@@ -37,13 +37,16 @@ private struct World {
     }
 
     mutating func decide(
-        as person: TenancyWorld.Person = .developer, at seconds: Int64 = 1, _ body: (inout Draft, Account) throws -> Void
+        as person: TenancyWorld.Person = .developer, at seconds: Int64 = 1,
+        _ body: (inout Draft, Account) throws -> Void
     ) throws {
         let account = try tenancy.account(person)
         try tenancy.rows.decide(at: seconds * 1_000) { try body(&$0, account) }
     }
 
-    mutating func create(_ address: AlertAddress, _ terms: AlertEdit, as person: TenancyWorld.Person = .developer) throws {
+    mutating func create(_ address: AlertAddress, _ terms: AlertEdit, as person: TenancyWorld.Person = .developer)
+        throws
+    {
         try decide(as: person) { _ = try $0.alerts.create(address, terms, by: $1) }
     }
 
@@ -130,18 +133,22 @@ private struct World {
     @Test(arguments: [
         AlertEdit(measure: .silence, target: "web.clicks"), AlertEdit(measure: .refusals, target: "web.shop"),
         AlertEdit(measure: .lag, target: "a\nb"), AlertEdit(measure: .lag, target: "g", threshold: "60"),
-        AlertEdit(measure: .lag, target: "g", threshold: "31d"), AlertEdit(measure: .lagRecords, target: "g", threshold: "-1"),
+        AlertEdit(measure: .lag, target: "g", threshold: "31d"),
+        AlertEdit(measure: .lagRecords, target: "g", threshold: "-1"),
         AlertEdit(measure: .lag, target: "g", duration: "2d"), AlertEdit(measure: .lag, target: "g", webhook: "other"),
     ])
     fileprivate func aRuleThatCouldNotWorkIsRefused(terms: AlertEdit) throws {
         var world = try World()
-        #expect(throws: TenancyRefusal.self) { try world.create(AlertAddress("new", of: "pay", in: "production"), terms) }
+        #expect(throws: TenancyRefusal.self) {
+            try world.create(AlertAddress("new", of: "pay", in: "production"), terms)
+        }
     }
 
     @Test func aTeamHasFiftyRules() throws {
         var world = try World()
         func add(_ number: Int) throws {
-            try world.create(AlertAddress("r\(number)", of: "pay", in: "production"), AlertEdit(measure: .lag, target: "g"))
+            try world.create(
+                AlertAddress("r\(number)", of: "pay", in: "production"), AlertEdit(measure: .lag, target: "g"))
         }
         for number in 2...50 { try add(number) }
         #expect(throws: TenancyRefusal.self) { try add(51) }

@@ -150,7 +150,9 @@ struct AlertEditCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func validate() throws {
-        if terms.measure == nil, [terms.target, terms.threshold, terms.duration, terms.webhook].allSatisfy({ $0 == nil }) {
+        if terms.measure == nil,
+            [terms.target, terms.threshold, terms.duration, terms.webhook].allSatisfy({ $0 == nil })
+        {
             throw ValidationError("give what is to change, such as --threshold")
         }
     }
@@ -184,7 +186,10 @@ struct AlertDelete: ParsableCommand, PortalCommand {
 
 extension AlertView: TableRow, Tabular {
     static var columns: [Column] {
-        [.text("RULE"), .text("STATE"), .text("MEASURE"), .text("TARGET"), .text("THRESHOLD"), .text("NOW"), .text("PROBLEM")]
+        [
+            .text("RULE"), .text("STATE"), .text("MEASURE"), .text("TARGET"), .text("THRESHOLD"), .text("NOW"),
+            .text("PROBLEM"),
+        ]
     }
 
     var cells: [Cell] {

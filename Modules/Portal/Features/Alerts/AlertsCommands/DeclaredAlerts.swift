@@ -28,7 +28,9 @@ package struct DeclaredAlerts: DeclaredFeature {
     }
 
     package var items: [DeclaredItem] {
-        rules.map { DeclaredItem(subject: $0.subject, name: "alert '\($0.name)'", tenant: $0.name.tenant, place: $0.place) }
+        rules.map {
+            DeclaredItem(subject: $0.subject, name: "alert '\($0.name)'", tenant: $0.name.tenant, place: $0.place)
+        }
     }
 
     package static func known(of tenant: String, in environment: String, at portal: PortalSession) async throws

@@ -73,7 +73,8 @@ extension Alerts {
         let wait = partitions.map { $0.waitMilliseconds(at: seenAt) }.max() ?? 0
         var reading = AlertReading(
             isTime ? max(group.lagMilliseconds, wait) : group.lag, at: seenAt,
-            exactAt: !isTime || group.isMoving ? seenAt : nil, detail: group.cause.needsAttention ? group.explanation : "")
+            exactAt: !isTime || group.isMoving ? seenAt : nil,
+            detail: group.cause.needsAttention ? group.explanation : "")
         if partitions.isEmpty || partitions.contains(where: { $0.uncommittedCount > 0 }) {
             reading.noteGap("The group has not committed in every partition that has records.")
         } else if partitions.contains(where: { $0.end == nil }) {

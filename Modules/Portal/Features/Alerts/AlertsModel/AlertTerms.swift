@@ -70,7 +70,8 @@ package struct AlertTerms: Codable, Hashable, Sendable {
         target = (edit.target ?? old?.target ?? "").trimmingSpaces
         guard (1...255).contains(target.utf8.count), !target.unicodeScalars.contains(where: { $0.value < 32 }) else {
             throw TenancyRefusal.invalid(
-                field: "target", "has to name the \(measure.targetNoun), in one line of at most 255 bytes", validValue: "")
+                field: "target", "has to name the \(measure.targetNoun), in one line of at most 255 bytes",
+                validValue: "")
         }
         let kept = old?.measure == measure ? old?.thresholdText : nil
         let written = (edit.threshold ?? kept ?? measure.usualThreshold).trimmingSpaces

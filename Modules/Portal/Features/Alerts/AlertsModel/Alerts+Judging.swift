@@ -79,7 +79,8 @@ extension Alerts<Draft> {
         rule.status.toldProblem = problem
         if isGone, rule.status.firingSince != nil { try draft.notices.end(rule.noticeKey) }
         let page = "/teams/\(rule.tenant)/alerts/\(rule.name)?environment=\(rule.environment)"
-        try draft.notices.raise(rule.notice(.alertUnknown, key: rule.unknownKey, problem, path: page), delivering: !isTold)
+        try draft.notices.raise(
+            rule.notice(.alertUnknown, key: rule.unknownKey, problem, path: page), delivering: !isTold)
     }
 }
 

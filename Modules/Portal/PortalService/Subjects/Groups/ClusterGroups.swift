@@ -73,7 +73,9 @@ package struct ClusterGroups: ClusterPart {
     /// its broker does not answer. Only the groups that the job leaves out cost calls, and a hundred share each.
     package func lastSeen(_ names: Set<String>) async -> (groups: [String: GroupStatus], missing: Set<String>) {
         var gone: Set<String> = []
-        if health.answers, !names.isEmpty, let absent = try? await cluster.within(.call, { try await missing(among: names) }) {
+        if health.answers, !names.isEmpty,
+            let absent = try? await cluster.within(.call, { try await missing(among: names) })
+        {
             gone = Set(absent)
             let others = names.subtracting(await memory.names + absent).sorted()
             try? await cluster.within(.call) {

@@ -126,7 +126,8 @@ extension Messenger {
     func mail(_ notice: Notice, to email: String, id: String, isAwaited: Bool = true) async throws {
         // A client chooses its id and its group's name, and must not add lines of its own.
         func line(_ text: String) -> String {
-            String(text.map { $0.isNewline || $0.unicodeScalars.first?.properties.generalCategory == .control ? " " : $0 })
+            String(
+                text.map { $0.isNewline || $0.unicodeScalars.first?.properties.generalCategory == .control ? " " : $0 })
         }
         let text = """
             \(line(notice.text))

@@ -145,8 +145,10 @@ extension TopicService {
                 let writes = writes[topic.name], rhythm.isBroken(bySilenceOf: writes.silentMilliseconds)
             else { continue }
             let application = try await store.read { rows in
-                try writes.writer.flatMap { try rows.find(ClientApplication.self, ClientApplication.id(cluster.name, $0)) }
-                    .flatMap { try rows.role(of: account, in: $0.tenant) == nil ? nil : $0.user }
+                try writes.writer.flatMap {
+                    try rows.find(ClientApplication.self, ClientApplication.id(cluster.name, $0))
+                }
+                .flatMap { try rows.role(of: account, in: $0.tenant) == nil ? nil : $0.user }
             }
             silent.append(SilentTopic(topic: topic, writes: writes, rhythm: rhythm, application: application))
         }

@@ -106,7 +106,8 @@ struct ApplicationPages: SubjectPages {
                 of: identities, of: application, mayAdd: role >= .developer && !logins.identities.isEmpty),
             actions.isEmpty ? nil : Panel("Keys and changes", actions),
         ]
-        return .page(PageView(head, at: .applications, [trouble, tiles, clients, Stack([Stack(use), Stack(care)], as: .two)]))
+        return .page(
+            PageView(head, at: .applications, [trouble, tiles, clients, Stack([Stack(use), Stack(care)], as: .two)]))
     }
 
     private func actions(

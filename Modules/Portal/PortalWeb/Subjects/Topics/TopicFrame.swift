@@ -181,7 +181,9 @@ struct TopicAlerts: PageContent {
 
 extension TopicPages {
     /// A page of a topic, in its frame.
-    func topicPage(_ tab: TopicTab, of view: TopicView, _ visit: Visit, _ content: any PageContent, buttons: [PageLink] = []) -> PageAnswer {
+    func topicPage(
+        _ tab: TopicTab, of view: TopicView, _ visit: Visit, _ content: any PageContent, buttons: [PageLink] = []
+    ) -> PageAnswer {
         let namesProduct = view.asProduct != nil && visit.path.steps.first == ProductPath.list.steps.first
         return TopicFrame(
             pages: self, open: .topic(tab), view: view, details: view.asProduct, namesProduct: namesProduct

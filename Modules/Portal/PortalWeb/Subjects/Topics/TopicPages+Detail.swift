@@ -65,7 +65,8 @@ extension TopicPages {
         var parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            await silenceNote(of: view, for: account), product?.alert, try await DerivedPages(self).origin(of: view, for: account),
+            await silenceNote(of: view, for: account), product?.alert,
+            try await DerivedPages(self).origin(of: view, for: account),
             Tiles(facts.compactMap(\.self)),
         ]
         parts += [Stack.row(await chart, about), product?.moves]

@@ -25,6 +25,8 @@ extension TopicPages {
         return Callout(
             "The topic has fallen silent. \(silent.summary) Its last writer\(writer) has stopped, has nothing to send, "
                 + "or is being refused.", .warning,
-            link: silent.application.map { PageLink("Inspect \($0)", href(ApplicationPath.page($0), in: topic.environment)) })
+            link: silent.application.map {
+                PageLink("Inspect \($0)", href(ApplicationPath.page($0), in: topic.environment))
+            })
     }
 }

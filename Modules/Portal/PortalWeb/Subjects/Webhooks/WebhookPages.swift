@@ -56,13 +56,16 @@ struct WebhookPages: SubjectPages {
                 help: "An incoming webhook of Slack, a workflow of Teams, or a server of your own.", isName: true,
                 autocomplete: "off"),
             .choice("format", "Format", "", formats),
-            .name("name", "Name", visit.values, help: "Alert rules refer to it by this, such as on-call.", isOptional: true),
+            .name(
+                "name", "Name", visit.values, help: "Alert rules refer to it by this, such as on-call.",
+                isOptional: true),
             noticesField([Webhook.allNotices]),
         ]
         parts.append(
             FormView(
                 heading: "Create webhook",
-                intro: "It gets the team’s notifications that you choose, and those of the alert rules that name it.", action: WebhookPath.list(of: name), csrf: csrf,
+                intro: "It gets the team’s notifications that you choose, and those of the alert rules that name it.",
+                action: WebhookPath.list(of: name), csrf: csrf,
                 groups: [FormView.Group(fields: fields)], submit: "Create webhook", isPart: true))
         return .page(PageView(try await TenantPages(self).teamHead(name, visit), at: .teams, parts))
     }
@@ -92,7 +95,8 @@ struct WebhookPages: SubjectPages {
         ]
         let choice = ActionView(
             csrf: csrf, does: "Choose its notifications", consequence: "Alert rules that name it reach it in any case.",
-            button: "Save", href: WebhookPath.edit(of: team, id), fields: [noticesField(webhook.notices, idPrefix: "\(id)-")])
+            button: "Save", href: WebhookPath.edit(of: team, id),
+            fields: [noticesField(webhook.notices, idPrefix: "\(id)-")])
         return Panel(webhook.name, [facts, showsSecret ? secret : nil, ButtonRow(buttons: buttons), choice])
     }
 }

@@ -49,7 +49,9 @@ package struct DeclaredWebhooks: DeclaredFeature {
     /// Files without the list keep all webhooks, because a pipeline's token cannot manage them.
     package func removals(of tenant: String, at place: String, in comparison: Comparison) throws -> [Change] {
         let named = Set(webhooks.map(\.name.description))
-        let surplus = comparison.known(Self.self, of: tenant)?.webhooks.filter { !named.contains("\(tenant).\($0.name)") }
+        let surplus = comparison.known(Self.self, of: tenant)?.webhooks.filter {
+            !named.contains("\(tenant).\($0.name)")
+        }
         guard isListed, let surplus, let first = surplus.first else { return [] }
         try comparison.checkIsPerson(to: "remove webhook \(tenant).\(first.name)", at: place)
         try comparison.check(.admin, in: tenant, at: place)
@@ -86,7 +88,8 @@ extension DeclaredWebhooks.Item {
         guard !fields.isEmpty else { return nil }
         try comparison.checkIsPerson(to: "create or change \(subject)", at: place)
         try comparison.check(.admin, in: name.tenant, at: place)
-        let address = try sendsURL ? url ?? secretURL.flatMap { try comparison.secret("url", from: $0, at: place) } : nil
+        let address =
+            try sendsURL ? url ?? secretURL.flatMap { try comparison.secret("url", from: $0, at: place) } : nil
         if let found {
             let edit = WebhookEdit(url: address, format: format, notices: notices)
             return Change(

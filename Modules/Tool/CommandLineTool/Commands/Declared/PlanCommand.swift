@@ -14,7 +14,8 @@ struct DeclaredOptions: ParsableArguments {
         completion: .file())
     var file: [String]
 
-    @Flag(help: "Also remove the listed tenants' grants, applications, members, webhooks and alerts that no file names.")
+    @Flag(
+        help: "Also remove the listed tenants' grants, applications, members, webhooks and alerts that no file names.")
     var prune = false
 
     @Option(

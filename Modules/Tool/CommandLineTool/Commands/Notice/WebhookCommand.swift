@@ -13,7 +13,9 @@ struct WebhookCommand: ParsableCommand {
               myelin webhook add payments https://example.com/hooks
               myelin webhook list payments
             """,
-        subcommands: [WebhookList.self, WebhookAdd.self, WebhookEditCommand.self, WebhookTest.self, WebhookRemove.self],
+        subcommands: [
+            WebhookList.self, WebhookAdd.self, WebhookEditCommand.self, WebhookTest.self, WebhookRemove.self,
+        ],
         defaultSubcommand: WebhookList.self)
 }
 
@@ -59,7 +61,8 @@ struct WebhookAdd: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let new = NewWebhook(url: url, format: options.format, name: name, notices: options.chosenNotices)
-        try context.show(try await portal.verbatim(PortalCall(WebhookEndpoints.addWebhook, tenant, body: new)), as: common.output)
+        try context.show(
+            try await portal.verbatim(PortalCall(WebhookEndpoints.addWebhook, tenant, body: new)), as: common.output)
     }
 }
 
@@ -106,7 +109,8 @@ struct WebhookEditCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let edit = WebhookEdit(url: url, format: options.format, notices: options.chosenNotices)
-        try context.show(try await portal.verbatim(PortalCall(WebhookEndpoints.editWebhook, id, body: edit)), as: common.output)
+        try context.show(
+            try await portal.verbatim(PortalCall(WebhookEndpoints.editWebhook, id, body: edit)), as: common.output)
     }
 }
 
@@ -159,12 +163,17 @@ extension WebhookView: TableRow, Tabular {
     }
 
     var cells: [Cell] {
-        [Cell(id), Cell(name), Cell(format.rawValue), Cell(url ?? "-"), Cell(Webhook.text(of: notices)), url == nil ? Cell("-") : Cell(last)]
+        [
+            Cell(id), Cell(name), Cell(format.rawValue), Cell(url ?? "-"), Cell(Webhook.text(of: notices)),
+            url == nil ? Cell("-") : Cell(last),
+        ]
     }
 
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
-        facts.add(given: ["id": id, "name": name, "url": url, "format": format.rawValue, "notices": Webhook.text(of: notices)])
+        facts.add(given: [
+            "id": id, "name": name, "url": url, "format": format.rawValue, "notices": Webhook.text(of: notices),
+        ])
         return facts.lines(on: terminal)
     }
 }

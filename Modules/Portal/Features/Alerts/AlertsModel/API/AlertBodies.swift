@@ -85,7 +85,9 @@ extension AlertView {
     package init(_ rule: AlertRule, _ reading: AlertReading, hasWebhook: Bool) {
         let (terms, obstacle) = (rule.terms, reading.obstacle(to: rule.terms))
         let isFiring = rule.status.firingSince != nil && reading.problem != .gone
-        let lost = terms.webhook.flatMap { hasWebhook ? nil : "The webhook '\($0)' is gone, so it tells the team's people." }
+        let lost = terms.webhook.flatMap {
+            hasWebhook ? nil : "The webhook '\($0)' is gone, so it tells the team's people."
+        }
         let problems = [obstacle, lost].compactMap(\.self)
         self.init(
             name: rule.name, tenant: rule.tenant, environment: rule.environment, measure: terms.measure,

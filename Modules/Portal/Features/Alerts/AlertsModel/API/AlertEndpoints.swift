@@ -17,5 +17,7 @@ package enum AlertEndpoints {
     package static let delete = Endpoint<NoContent, NoContent>(
         .delete, path, "Delete an alert rule", .developer, query: [.environment])
 
-    package static let forTeamTokens = [list.operation, show.operation, create.operation, edit.operation, delete.operation]
+    package static let forTeamTokens = [
+        list.operation, show.operation, create.operation, edit.operation, delete.operation,
+    ]
 }

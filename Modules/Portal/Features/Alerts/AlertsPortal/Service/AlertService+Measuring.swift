@@ -61,7 +61,8 @@ extension AlertService {
                 let target = rule.terms.target
                 switch rule.terms.measure {
                 case .lag, .lagRecords:
-                    return try rows.alerts.lag(of: rule, in: groups[target], isMissing: missing.contains(target), at: now)
+                    return try rows.alerts.lag(
+                        of: rule, in: groups[target], isMissing: missing.contains(target), at: now)
                 case .silence, .deadLetters:
                     guard let topic = topics[rule.id] else { return AlertReading(.gone, at: now) }
                     guard let writes = writes[target] else { return AlertReading(.unread, at: now) }

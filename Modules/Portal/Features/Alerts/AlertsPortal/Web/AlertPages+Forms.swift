@@ -14,13 +14,16 @@ extension AlertPages {
                 try await submit(newForm(visit), at: .alerts) {
                     let address = try service.alerts.address(
                         visit.values["name"].lowercased(), of: visit.values["team"].lowercased(), in: visit.environment)
-                    return .seeOther(href(of: try await service.alerts.create(address, terms(visit), by: visit.account)), .saved)
+                    return .seeOther(
+                        href(of: try await service.alerts.create(address, terms(visit), by: visit.account)), .saved)
                 }
             },
             .post(AlertPath.page(":alert", of: ":team")) { visit in
                 let view = try await service.alerts.show(address(visit), for: visit.account)
                 return try await submit(editForm(of: view, visit).refilled(from: visit.values), at: .alerts) {
-                    .seeOther(href(of: try await service.alerts.edit(address(visit), terms(visit), by: visit.account)), .saved)
+                    .seeOther(
+                        href(of: try await service.alerts.edit(address(visit), terms(visit), by: visit.account)), .saved
+                    )
                 }
             },
             .post(AlertPath.delete(":alert", of: ":team")) { visit in
@@ -46,7 +49,9 @@ extension AlertPages {
             .map(\.tenant)
         let measure = AlertMeasure(rawValue: values["measure"])
         // Another page has named the measure and the target.
-        let word = values["target"].split(separator: ".").last?.lowercased().filter { $0.isLetter || $0.isNumber || $0 == "-" }
+        let word = values["target"].split(separator: ".").last?.lowercased().filter {
+            $0.isLetter || $0.isNumber || $0 == "-"
+        }
         let name = measure.flatMap { measure in word.map { "\($0.prefix(40))-\(measure.rawValue)" } }
         var head: [FormField] = [
             own.isEmpty
@@ -92,7 +97,8 @@ extension AlertPages {
                 help: "For how long the measure has to stay above it, such as 5m. By default the rule fires at once.",
                 isOptional: true, isName: true),
             .choice(
-                "webhook", "Destination", terms.webhook ?? "", help: "The alert is on the team’s Home page in any case.",
+                "webhook", "Destination", terms.webhook ?? "",
+                help: "The alert is on the team’s Home page in any case.",
                 [("", "The team’s people")] + webhooks.sorted().map { ($0, "Only the webhook \($0)") }),
         ]
     }

@@ -28,7 +28,8 @@ struct AlertPages: SubjectPages {
 
         switch page {
         case .group(let group) where group.role != .viewer:
-            return button(.lag, group.status.name, team: group.role == nil ? nil : group.tenant, in: group.status.environment)
+            return button(
+                .lag, group.status.name, team: group.role == nil ? nil : group.tenant, in: group.status.environment)
         case .topicHead(let view) where !view.topic.tenant.isEmpty:
             let topic = view.topic
             let granted = view.ownAccess.first { $0.person == nil }.map { String($0.application.prefix { $0 != "." }) }
@@ -89,7 +90,9 @@ struct AlertPages: SubjectPages {
             heading: view.fullName, tags: [Tag("Alert rule", icon: .bell)] + environmentTags(view.environment),
             note: "Changed by \(view.changedBy) on \(Words.date(view.changedAt.timestamp))",
             mainAction: targetHref(of: view).map { PageLink("Open the \(view.measure.targetNoun)", $0) },
-            intro: "It fires when \(view.condition)\(view.duration == "0s" ? "" : ", and that lasts for \(view.duration)").")
+            intro:
+                "It fires when \(view.condition)\(view.duration == "0s" ? "" : ", and that lasts for \(view.duration)")."
+        )
         let since = view.firingSince.map { "since \(TimeText($0.timestamp).exact)" }
         let facts = [
             Fact(

@@ -7,7 +7,9 @@ enum AlertPath {
     static let list = PagePath("alerts")
     static let new = PagePath("alerts", "new")
     static func page(_ name: String, of team: String) -> PagePath { PagePath("teams", team, "alerts", name) }
-    static func delete(_ name: String, of team: String) -> PagePath { PagePath("teams", team, "alerts", name, "delete") }
+    static func delete(_ name: String, of team: String) -> PagePath {
+        PagePath("teams", team, "alerts", name, "delete")
+    }
 
     /// The page on which one acts on an alert.
     static func target(_ name: String, of measure: AlertMeasure) -> PagePath {
@@ -22,6 +24,7 @@ enum AlertPath {
 
 extension PageView.Place {
     static let alerts = Self(
-        "Alerts", AlertPath.list, once: [.row(AlertRule.self)], foundAs: "Alerts (lag, silence, refusals, dead letters)",
+        "Alerts", AlertPath.list, once: [.row(AlertRule.self)],
+        foundAs: "Alerts (lag, silence, refusals, dead letters)",
         "Tell a team when a measure stays above a threshold.")
 }
