@@ -81,6 +81,17 @@ struct MyelinCommand: ParsableCommand {
             + "\n  See 'myelin help --all' for all commands, by subject."
     }
 
+    /// The command that the first arguments name, if it takes the others by itself. This spares the parser the levels
+    /// above, each of which it describes several times. `command(for:)` handles all other lines, and explains errors.
+    static func leaf(for arguments: [String]) -> (any ParsableCommand)? {
+        var (commands, rest) = (groups.flatMap(\.value), arguments[...])
+        while let word = rest.popFirst(), let command = commands.first(where: { $0._commandName == word }) {
+            commands = command.configuration.subcommands
+            if commands.isEmpty { return try? command.parseAsRoot(Array(rest)) }
+        }
+        return nil
+    }
+
     /// Like `parseAsRoot`, but the parser gets only the commands that the arguments name. It searches its whole tree
     /// several times, which for all commands takes a quarter of a short run.
     static func command(for arguments: [String]) throws -> any ParsableCommand {

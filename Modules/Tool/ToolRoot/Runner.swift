@@ -48,6 +48,9 @@ private func perform(_ arguments: [String], in context: CommandEnvironment) asyn
     let columns = context.terminal.width ?? 100
     do {
         if KnownNames.isAsked(by: arguments) { return try await complete(arguments, in: context) }
+        if let command = MyelinCommand.leaf(for: DashedValues.attached(in: arguments)) as? any ToolCommand {
+            return try await command.run(in: context)
+        }
         // A line that the parser takes is never translated, so the tool's own spellings always keep their meaning.
         if let command = (try? parse(arguments)) as? any ToolCommand { return try await command.run(in: context) }
         let translation = try Translation(arguments)

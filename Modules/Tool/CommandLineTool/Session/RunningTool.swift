@@ -7,13 +7,16 @@ package struct RunningTool: Sendable {
     /// Set while a command line is run.
     @TaskLocal package static var current: RunningTool?
 
-    /// The names of the top-level commands.
-    let commandNames: [String]
+    /// The names of the top-level commands. Few runs need them, and they take a twentieth of a short one.
+    let commandNames: @Sendable () -> [String]
     private let declaredFeatures: [any DeclaredFeature.Type]
     /// Runs another command line.
     let run: Run
 
-    package init(commandNames: [String], declaredFeatures: [any DeclaredFeature.Type], run: @escaping Run) {
+    package init(
+        commandNames: @autoclosure @escaping @Sendable () -> [String], declaredFeatures: [any DeclaredFeature.Type],
+        run: @escaping Run
+    ) {
         self.commandNames = commandNames
         self.declaredFeatures = declaredFeatures
         self.run = run

@@ -8,7 +8,7 @@ extension ConnectionOptions {
     /// `text` with these options inserted after each `myelin` that starts a command, unless it has `--cluster` already.
     func repeated(in text: String) -> String {
         guard let given, let tool = RunningTool.current, !text.contains("--cluster") else { return text }
-        return tool.commandNames.reduce(text) { $0.replacing("myelin \($1)", with: "myelin \(given) \($1)") }
+        return tool.commandNames().reduce(text) { $0.replacing("myelin \($1)", with: "myelin \(given) \($1)") }
     }
 
     /// The options given on the command line, quoted for a shell; nil if there were none.
