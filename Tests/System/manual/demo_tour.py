@@ -11,8 +11,8 @@ from urllib.parse import parse_qsl, urlsplit
 
 import requests
 
-from harness.producer import Producer
 from harness.portal.costs import ASKS_FOR_COST
+from harness.producer import Producer
 from harness.waiting import PATIENCE, until
 
 API = "/api/v1"
