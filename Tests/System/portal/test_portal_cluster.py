@@ -42,7 +42,7 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
     token = re.findall(r'name="csrf" value="(\w+)"', stranger.text("/account"))[0]
     assert stranger.session.post(f"{address}/cluster/drain", data={"csrf": token, "broker": "3"}).status_code == 403
     token = re.findall(r'name="csrf" value="(\w+)"', operator.text("/account"))[0]
-    for broker, refusal in (("3", "Add a broker first"), ("9", "no broker of the cluster")):
+    for broker, refusal in (("3", "Add a broker first"), ("9", "broker of the cluster")):
         assert refusal in operator.session.post(f"{address}/cluster/drain", data={"csrf": token, "broker": broker}).text
 
     cluster.stop("broker", 3)

@@ -104,7 +104,7 @@ package struct ClusterService: SubjectService {
     package func drain(broker: String, undo: Bool, in name: String?, by account: Account) async throws {
         let environment = try environment(name, for: account)
         guard let id = environment.health.info.brokers.first(where: { "\($0.nodeID.rawValue)" == broker })?.nodeID
-        else { throw TenancyRefusal.invalid(field: "broker", "is no broker of the cluster", validValue: "") }
+        else { throw TenancyRefusal.invalid(field: "broker", "is not a broker of the cluster", validValue: "") }
         do {
             _ = try await environment.ask(within: .call) { try await $0.drainBroker(id, undo: undo) }
         } catch let error as RPCError where !error.isRetryable && error.code != .deadlineExceeded {
