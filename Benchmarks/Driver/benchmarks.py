@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from Driver import clients, orders, pairs, power_cut, production, sites, tools
+from Driver import clients, pairs, power_cut, production, records, sites, tools
 from Driver.programs import Server, anonymous_bytes
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
@@ -218,31 +218,27 @@ def scale_cases():
 
 # MARK: Schema validation
 
-def validation(level, schema_format):
-    """Records of about 100 bytes in batches of 64 KiB. The registry of a new node gives its first schema the id 1."""
-    registration, value = orders.FORMATS[schema_format]
-    setting = f"myelin.schema.validation={'payload' if level == 'rules' else level}"
-    if level == "rules":
-        registration = registration | {"ruleSet": {"domainRules": [orders.RULE]}}
-    total = 256 * MIB if level in ("none", "id") else 32 * MIB
+def validation(level):
+    """Records of about 100 bytes in batches of 64 KiB. The registry of a new node gives its first schema the id 1.
+
+    These levels read no payload. The suite `interfaces` has the one that does.
+    """
+    total = 256 * MIB
 
     def measure(make_server):
         with make_server(synchronizes=False, capacity=2 * total) as server:
-            server.demand_schema("orders", setting, registration)
+            server.demand_schema("orders", f"myelin.schema.validation={level}", records.REGISTRATIONS["avro"])
             content = server.folder / "value"
-            content.write_bytes(b"\0\0\0\0\1" + value)
+            content.write_bytes(records.header(1) + bytes(78))
             report = server.load(
                 "produce", topic="orders", content=content, depth=8, batch=64 * KIB, bytes=total, warmup=total // 8)
             return {"cpu": report["processorSeconds"] * 1e9 / (report["requests"] * report["batchRecords"])}
 
-    return Case(f"validation/{level}/{schema_format}", {"cpu": "CPU ns/record"}, measure)
+    return Case(f"validation/{level}/avro", {"cpu": "CPU ns/record"}, measure)
 
 
 def validation_cases():
-    return [
-        validation("none", "avro"), validation("id", "avro"),
-        *(validation("payload", schema_format) for schema_format in orders.FORMATS), validation("rules", "avro"),
-    ]
+    return [validation("none"), validation("id")]
 
 
 # MARK: Real clients

@@ -12,14 +12,24 @@ from typing import Any
 
 import fastavro
 from confluent_kafka import Producer
-from harness.lake.workers import Worker
+from harness.lake.workers import Table, Worker
 from harness.portal.api import Portal
 from harness.registry import Registry
-from harness.portal.tenant_clients import Team
+from harness.portal.tenant_clients import Team, answered
 
 HOUR = 3_600
+# The published figures and the targets of `lake backfill` and `derived rate` are for this flat record of 1 KiB.
 SALE = [*({"name": f"amount_{index}", "type": "long"} for index in range(8)),
         *({"name": f"text_{index}", "type": "string"} for index in range(12))]
+
+
+def derive(team: Team, name: str, query: str) -> str:
+    return answered(team.account.post(f"tenants/{team.name}/derived-topics", {"name": name, "query": query}), 201)["topic"]
+
+
+def parquet(table: Table) -> str:
+    """How DuckDB alone reads the files that have the table's rows now."""
+    return f"read_parquet({[task.file.file_path.removeprefix('file://') for task in table.load().scan().plan_files()]})"
 
 
 class Bench:

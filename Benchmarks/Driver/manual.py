@@ -53,14 +53,29 @@ def command(arguments: list[str]) -> str:
     return f'KAFKA_HOME=/opt/kafka make bench ARGS="{shlex.join(kept)}"'
 
 
+def described(about: dict[str, Any]) -> str:
+    return (
+        f"{about['processorCount']} CPUs ({about['processor']}), {about['memoryGiB']} GiB of memory, "
+        f"Linux {about['kernel'].partition('-')[0]} and {about['fileSystem']}")
+
+
+def write_interfaces(file: Path, about: dict[str, Any], seed: int, columns: list[str], rows: list[list[str]]) -> None:
+    results = json.loads(file.read_text())
+    results["tables"] = [table for table in results["tables"] if table["block"] != "interfaces"] + [{
+        "page": "contributing/benchmarks.md", "block": "interfaces", "title": "", "commit": about["commit"],
+        "method": (
+            f"The figures are from one run of `Benchmarks/run interfaces --seed {seed} --record`. The machine has "
+            f"{described(about)}. Its load average before the run was {about['loadBefore']}."),
+        "columns": columns, "rows": [[f"`{name}`", *cells] for name, *cells in rows]}]
+    save(file, results)
+
+
 def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: list[str]) -> None:
     """Replaces the whole comparison, so that its figures are from one commit and one machine."""
     results = json.loads(file.read_text())
     results["comparison"] = {
         "commit": about["commit"], "kafka": about["kafka"],
-        "machine": (
-            f"{about['processorCount']} CPUs ({about['processor']}), {about['memoryGiB']} GiB of memory, "
-            f"Linux {about['kernel'].partition('-')[0]} and {about['fileSystem']}"),
+        "machine": described(about),
         "method": method(figures),
         "parts": [{
             "command": command(arguments), "runs": about["repetitions"],

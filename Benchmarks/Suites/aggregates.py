@@ -33,7 +33,7 @@ from typing import NamedTuple
 
 from confluent_kafka import Producer
 
-from Driver.lake_bench import HOUR, Bench
+from Driver.lake_bench import HOUR, Bench, derive
 from harness import node as nodes
 from harness.children import children, peak_kibibytes, seconds_with_children
 from harness.lake.workers import Worker
@@ -41,7 +41,7 @@ from harness.portal.api import Portal
 from harness.portal.tenant_clients import answered
 from harness.waiting import until
 from interop import flink_runner
-from Suites.derived import derive, reading
+from Suites.derived import reading
 
 STORE_COUNT = 500
 # Mini-batches save accesses to the state. With three records for each group, a local aggregate before that saves nothing.

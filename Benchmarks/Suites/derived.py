@@ -22,11 +22,11 @@ from pathlib import Path
 
 from confluent_kafka import Consumer, TopicPartition
 
-from Driver.lake_bench import HOUR, SALE, Bench
+from Driver.lake_bench import HOUR, SALE, Bench, derive
 from harness import node as nodes
 from harness.lake.workers import Table, Worker
 from harness.portal.api import Portal
-from harness.portal.tenant_clients import Team, answered
+from harness.portal.tenant_clients import Team
 from harness.waiting import until
 
 PARTITIONS = range(4)
@@ -60,10 +60,6 @@ def peak_mebibytes(node: nodes.Node) -> int:
         with suppress(OSError, IndexError):
             kibibytes += int((folder / "status").read_text().split("VmHWM:")[1].split()[0])
     return kibibytes >> 10
-
-
-def derive(team: Team, name: str, query: str) -> str:
-    return answered(team.account.post(f"tenants/{team.name}/derived-topics", {"name": name, "query": query}), 201)["topic"]
 
 
 @contextmanager

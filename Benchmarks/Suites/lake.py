@@ -4,9 +4,7 @@
     Benchmarks/run lake [--node DIR] [--records N] [--seconds N] [--rows N] [--commits N] [--sparse N] [--tables N] [PART...]
 
     backfill   processor time and peak memory of the worker and its DuckDB, for Avro records of 1 KiB
-    plain      the processor time of a backfill of plain JSON beside one of Avro, for large and for small records
-    fill       the processor time to fill a table with --rows rows of plain JSON
-    widen      the same, and then the time to widen a column, while SQL and pyiceberg have to give right sums
+    widen      the time to widen a column of --rows rows of plain JSON, while SQL and pyiceberg have to give right sums
     lag        the time from a record's acknowledgement to its commit, at a setting of 5 s
     year       a question about today on a table of one day, and on one of 365 days
     commits    snapshots, manifests, files and orphans after many commits; with --sparse, one in N has a row
@@ -17,12 +15,11 @@ Needs the Python of .build/python. The lake is a folder. The status is 1 if a fi
 """
 
 import argparse
-import json
 import random
 import statistics
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import closing
 from decimal import Decimal
 from pathlib import Path
@@ -79,37 +76,8 @@ def backfill(bench: Bench, options: argparse.Namespace) -> bool:
     return rate >= 25 and sum(memory) <= 512
 
 
-def fill_seconds(bench: Bench, topic: str, values: Iterator[bytes], count: int) -> float:
-    """The processor time of the worker and its DuckDB until a new table has all records."""
-    bench.fill(topic, values)
-    before = sum(processor_seconds(bench.worker))
-    table = Table(bench.team.account, topic, 60, infer=True)
-    table.until(HOUR, records=count)
-    seconds = sum(processor_seconds(bench.worker)) - before
-    # Its merges must not count for the next table.
-    settle(table, count)
-    until(lambda: not bench.worker.is_writing())
-    return seconds
-
-
-def plain(bench: Bench, options: argparse.Namespace) -> bool:
-    order = [{"name": name, "type": kind} for name, kind in {"id": "string", "count": "long", "total": "double"}.items()]
-    values = {"long": lambda: random.randrange(1 << 20), "double": lambda: random.randrange(100_000) / 100,
-               "string": lambda: random.randbytes(40).hex()}
-    shares = []
-    for name, fields in {"sales": SALE, "orders": order}.items():
-        topic, encode = bench.topic(name, fields)
-        seconds = []
-        for target, write in {topic: encode, bench.team.topic(f"plain-{name}", partitions=4): lambda one: json.dumps(one).encode()}.items():
-            records = ({field["name"]: values[field["type"]]() for field in fields} for _ in range(options.records))
-            seconds.append(fill_seconds(bench, target, map(write, records), options.records))
-        shares.append(seconds[0] / seconds[1])
-        print(f"{options.records:,} {name}: Avro {seconds[0]:.1f} s, plain JSON {seconds[1]:.1f} s, which is {shares[-1]:.2f} of the speed")
-    return min(shares) >= 0.5
-
-
 def sale(number: int, amount: object) -> bytes:
-    """A made-up record with each usual type of column."""
+    """A record whose amount the caller chooses, as `widen` needs. The published figures of the suite `sql` are for it."""
     return (f'{{"id":{number},"total":{amount},"customer":"customer-{number * 7919 % 1_000_003}","paid":{"true" if number % 3 else "false"},'
             f'"at":"2027-01-05T{number // 3_600 % 24:02}:{number // 60 % 60:02}:{number % 60:02}Z",'
             f'"store":{{"town":"town-{number % 97}","zip":"{number % 90_000:05}"}},"tags":["a","t{number % 11}"]}}').encode()
@@ -130,12 +98,6 @@ def filled_table(bench: Bench, topic: str, count: int) -> Table:
     until(lambda: not bench.worker.is_writing(), seconds=HOUR)
     print(f"with the merges into {table.describe()['files']} files: {spent(bench, before)}", flush=True)
     return table
-
-
-def fill(bench: Bench, options: argparse.Namespace) -> bool:
-    """It has no target of its own. Compare two releases by --node."""
-    filled_table(bench, bench.team.topic("fill", partitions=4), options.rows)
-    return True
 
 
 def widen(bench: Bench, options: argparse.Namespace) -> bool:
@@ -327,8 +289,8 @@ def quiet(bench: Bench, options: argparse.Namespace) -> bool:
 
 
 def main() -> int:
-    parts = {"backfill": backfill, "plain": plain, "lag": lag, "year": year, "commits": commits,
-             "fill": fill, "widen": widen, "current": current, "quiet": quiet}
+    parts = {"backfill": backfill, "lag": lag, "year": year, "commits": commits,
+             "widen": widen, "current": current, "quiet": quiet}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--node", type=Path, default=nodes.BINARIES, help="the folder of the executables")
     for name, default in {"records": 500_000, "seconds": 30, "rows": 10_000_000, "commits": 300, "sparse": 1, "tables": 1_000}.items():
@@ -336,13 +298,13 @@ def main() -> int:
     parser.add_argument("--window", type=int, default=300, help="the seconds of each measurement of quiet")
     parser.add_argument("--keys", type=int, default=10_000_000)
     parser.add_argument("--change-seconds", type=int, default=360, help="for how long the part current changes keys")
-    parser.add_argument("parts", nargs="*", metavar="PART", help="default: all but fill, widen, current and quiet")
+    parser.add_argument("parts", nargs="*", metavar="PART", help="default: all but widen, current and quiet")
     options = parser.parse_args()
     if unknown := set(options.parts) - set(parts):
         parser.error(f"no such part: {', '.join(unknown)}")
     nodes.BINARIES, is_met = options.node, True
     random.seed(1)
-    for name in options.parts or list(parts)[:-4]:
+    for name in options.parts or list(parts)[:-3]:
         with closing(Portal(**{"myelin.lake.concurrency": 0})) as portal:
             settings = {"myelin.lake.delete.delay.ms": DELETE_DELAY * 1000} if name in ("commits", "quiet") else {}
             flags = ["--eager"] if name == "commits" else []

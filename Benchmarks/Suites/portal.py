@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""How long a portal takes to search a large catalogue and to start, and how fast it searches records.
+"""How long a portal takes to search a large catalogue and to start, and how it serves ten searches of records at once.
 
     Benchmarks/run portal [--node DIR] [--tenants N] [--topics N] [--searches N]
     Benchmarks/run portal --records [--node DIR] [--mebibytes N]
-    Benchmarks/run portal --masks [--node DIR]
 
 Needs confluent-kafka (.build/python has it).
 """
@@ -30,7 +29,6 @@ WORDS = (
     "events changes totals daily hourly raw clean europe asia north south mobile web store partner internal audit").split()
 RECORDS_TOPIC = "shop.orders"
 SEARCHER_COUNT = 10
-MASKED_COUNT = 100_000
 
 
 class Portal:
@@ -92,7 +90,10 @@ def measure_start(node, portal, options, lost=None):
 
 
 def fill_records(node, portal, mebibytes: int) -> int:
-    """Writes uncompressed records of about 220 bytes, each with a key and a header, and returns their bytes."""
+    """Writes uncompressed records of about 220 bytes, each with a key and a header, and returns their bytes.
+
+    The published figures are for this size. A search by key reads no value.
+    """
     portal.call("POST", "tenants", {"name": "shop"})
     portal.call("POST", "tenants/shop/topics", {"name": "orders", "partitions": 6})
     producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 50, "acks": 1})
@@ -107,25 +108,21 @@ def fill_records(node, portal, mebibytes: int) -> int:
     return count * size
 
 
-def search_records(portal, query: str, topic: str = RECORDS_TOPIC) -> float:
-    """Looks through the whole topic for one record, and returns the seconds that it took."""
-    start, found, cursor = time.perf_counter(), [], ""
+def search_records(portal, query: str) -> None:
+    """Looks through the whole topic for one record."""
+    found, cursor = [], ""
     while cursor is not None:
-        part = portal.call("GET", f"topics/{topic}/records?{query}&cursor={cursor}")
+        part = portal.call("GET", f"topics/{RECORDS_TOPIC}/records?{query}&cursor={cursor}")
         found += part["items"]
         cursor = part.get("next")
     assert len(found) == 1, found
-    return time.perf_counter() - start
 
 
 def measure_records(node, portal, options) -> None:
-    """Prints the speed of one search, and how long other calls take while ten run."""
+    """Prints the speed of ten searches at once, and how long other calls take meanwhile."""
     mebibytes = fill_records(node, portal, options.mebibytes) / (1 << 20)
     resident = node.resident_kibibytes()
     key = "key=order-000004711"
-    for name, query in (("key, newest first", key), ("key, oldest first", f"{key}&order=oldest"), ("text", "contains=000004711")):
-        seconds = statistics.median(search_records(portal, query) for _ in range(3))
-        print(f"search by {name}: {mebibytes / seconds:.0f} MiB/s of keys, values and headers")
     paths = ["topics", f"topics/{RECORDS_TOPIC}", f"topics/{RECORDS_TOPIC}/records"]
     times: dict[str, list[float]] = {path: [] for path in paths}
     start, most = time.perf_counter(), resident
@@ -152,38 +149,12 @@ def measure_records(node, portal, options) -> None:
         print(f"  meanwhile GET {path}: p50 {cuts[49]:.1f} ms, p99 {cuts[98]:.1f} ms in {len(spent)} calls")
 
 
-def measure_masks(node: nodes.Node, portal: Portal) -> None:
-    """Prints the processor time that a search takes for a record of four strings, of which none or one is masked."""
-    portal.call("POST", "tenants", {"name": "shop"})
-    producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 50, "acks": 1})
-    row = {"id": "", "email": "ann@example.com", "city": "Rome", "note": "Leave it at the door"}
-    schema = json.dumps({"type": "record", "name": "Order", "fields": [{"name": name, "type": "string"} for name in row]})
-    for form in ("avro", "json"):
-        topic = portal.call("POST", "tenants/shop/topics", {"name": form, "partitions": 1})["name"]
-        version = form == "avro" and portal.call("POST", f"topics/{topic}/schemas/value/versions", {"schema": schema})
-        for number in range(MASKED_COUNT):
-            row["id"] = f"order-{number:06}"
-            avro = b"".join(bytes([2 * len(text)]) + text.encode() for text in row.values())
-            producer.produce(topic, version["id"].to_bytes(5) + avro if version else json.dumps(row), row["id"])
-        assert producer.flush(60) == 0
-        for query in ("key=order-004711", "contains=004711", "field=id%3Dorder-004711", "field=id%3Corder-000001"):
-            costs = []
-            for masks in 7 * [[], ["email"]]:
-                portal.call("PATCH", f"topics/{topic}", {"maskedFields": masks})
-                before = company.processor_milliseconds(node.process.pid)
-                search_records(portal, query, topic)
-                costs.append((company.processor_milliseconds(node.process.pid) - before) * 1_000 / MASKED_COUNT)
-            plain, masked = statistics.median(costs[::2]), statistics.median(costs[1::2])
-            print(f"{form}, {query}: {plain:.1f} µs a record without a mask, {masked:.1f} µs with it")
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--node", type=Path, default=ROOT / ".build" / "release", help="folder of executables")
     company.Size(topics=10, applications=2, grants=1, groups=1, schemas=1).add_options(parser)
     parser.add_argument("--searches", type=int, default=2_000)
-    parser.add_argument("--records", action="store_true", help="measure only the search of records")
-    parser.add_argument("--masks", action="store_true", help="compare searches of records with and without a mask")
+    parser.add_argument("--records", action="store_true", help="measure only the searches of records")
     parser.add_argument("--mebibytes", type=int, default=400, help="of the records")
     options = parser.parse_args()
     nodes.BINARIES = options.node
@@ -191,8 +162,6 @@ def main():
     with closing(api.Portal()) as site:
         node, token = site.node, site.administrator.session.headers["authorization"]
         portal = Portal(node, {"content-type": "application/json", "authorization": token})
-        if options.masks:
-            return measure_masks(node, portal)
         if options.records:
             return measure_records(node, portal, options)
         company.Company(site, company.Size.of(options), description).grow()

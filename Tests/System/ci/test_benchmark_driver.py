@@ -7,7 +7,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from Driver import benchmarks, machine, manual, pairs, production, programs, report
+from Driver import benchmarks, machine, manual, pairs, production, programs, ratios, report
 from Driver.production import GIB, MIB
 from Driver.rounds import alternating, paired_ratio
 from Driver.turns import Turns
@@ -113,3 +113,12 @@ def test_paired_rounds_find_a_slowdown_despite_a_drift_and_a_stall(slowdown: flo
         waits[state].append(1.05 ** number * (slowdown if state == "new" else 1))
     waits["new"][0] *= 100
     assert paired_ratio(waits["new"], waits["old"]) == pytest.approx((slowdown / 1.05, slowdown, slowdown * 1.05), rel=0.01)
+
+
+def test_the_rows_of_interfaces_have_verdicts_and_the_worst_comes_first() -> None:
+    def result(name: str, small: float, large: float, failure: str = "") -> ratios.Result:
+        return ratios.Result(name, "kcat", 6, [ratios.Costs(1, small, 0.01), ratios.Costs(10, large, 2)], failure)
+    table = ratios.worst_first([result("a", 1, 11), result("b", 2, 13), result("c", 0.5, 6), result("d", 1, 1, "no kcat")])
+    assert [(row[0], row[5], row[-1]) for row in table] == [
+        ("d", "", "not measured"), ("b", "200.0 → 6.5", "above target"), ("a", "100.0 → 5.5", "met"),
+        ("c", "50.0 → 3.0", "grows too fast")]

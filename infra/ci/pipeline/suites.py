@@ -315,6 +315,7 @@ def thresholds(run: StageRun, night: Night) -> None:
         names += sample(night, sorted({figure.rpartition("/")[0] for figure in json.loads(file.read_text())}))
     run.check("env", "-u", "KAFKA_HOME", "Benchmarks/run", "--check", "--repetitions", str(night.size(5, 3)), *names)
     run.check("Benchmarks/run", "batch")
+    run.check("Benchmarks/run", "interfaces", "--quick")
     run.check("Benchmarks/run", "slow", "--rounds", str(night.size(3, 1)))
 
 
