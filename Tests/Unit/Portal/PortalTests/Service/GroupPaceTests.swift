@@ -77,4 +77,19 @@ struct GroupPaceTests {
         watch.note(committed: 5_000, at: 600)
         #expect(watch.read == nil)
     }
+
+    @Test("a group that rebalances for two minutes without a commit is stuck")
+    func crashing() {
+        let topic = TopicLag("orders", [PartitionLag(0, committed: 5, end: 9, lag: 4, lagMilliseconds: 90_000)])
+        func reading(at second: Int64) -> GroupStatus {
+            GroupStatus(
+                "pay.bill", in: "production", state: "PreparingRebalance", members: [], topics: [topic],
+                at: Timestamp(second * 1_000))
+        }
+        let first = reading(at: 0)
+        var later = reading(at: 120)
+        later.follow(first)
+        #expect(first.lastingCause(in: first.topics[0]) == .rebalancing)
+        #expect(later.lastingCause(in: later.topics[0]) == .stuck(topic: "orders", partition: 0))
+    }
 }
