@@ -3,6 +3,7 @@
 
 import json
 import subprocess
+import time
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -172,7 +173,7 @@ def test_a_stuck_group_is_told_once_across_a_kill_and_a_second_portal(hooks: Hoo
         shop = Shop(portal, hooks)
         topic = shop.topic("orders")
         # By their timestamps, the records never get old.
-        assert not shop.till.write(topic, [{"value": "x", "timestamp": 4_102_444_800_000}] * 3)
+        assert not shop.till.write(topic, [{"value": "x", "timestamp": int(time.time() + 1_800) * 1_000}] * 3)
         shop.commit(topic, 1)
         shop.webhook("pager", notices=["alert"])
         shop.rule("behind", "lag", f"{shop.name}.billing", threshold="4s", duration="1s")
