@@ -117,11 +117,14 @@ def test_dead_letters_and_refusals_reach_only_their_destinations(portal: Portal,
     shop, other = Shop(portal, hooks), Team(portal, "crm")
     shop.webhook("all")
     shop.webhook("pager", notices=[])
-    shop.webhook("money", notices=["budget"])
+    pages, page = Pages(portal.address, shop.account), f"/teams/{shop.name}/webhooks"
+    pages.submit(page, f"{page}/{shop.webhook('money')['id']}", notices="budget, request.opened")
     misspelled = shop.account.post(f"tenants/{shop.name}/webhooks", {"url": hooks.url, "notices": ["alert.fired"]})
     assert misspelled.status_code == 422 and "alert.firing" in misspelled.text
     letters, people = shop.topic("orders-dlq"), other.topic("people")
-    shop.rule("letters", "dead-letters", letters, threshold="2", webhook="pager")
+    shop.rule("letters", "lag", "any")
+    page = f"/teams/{shop.name}/alerts/letters"
+    pages.submit(page, page, measure="dead-letters", target=letters, threshold="2", webhook="pager")
     shop.rule("refused", "refusals", shop.till.name)
 
     assert not shop.till.write(letters, values(3))
@@ -135,7 +138,7 @@ def test_dead_letters_and_refusals_reach_only_their_destinations(portal: Portal,
     assert [post.body["data"]["link"] for post in hooks.at(f"/{shop.name}/pager")] == [f"{portal.address}/topics/{letters}/dead-letters"]
     assert [post.body["data"]["about"] for post in hooks.at(f"/{shop.name}/all")] == [f"{shop.name}.refused"]
     assert not shop.told("money") and len(mail.to(shop.account.email, "Alert")) == 1
-    home = Pages(portal.address, shop.account).text("/")
+    home = pages.text("/")
     assert f"Alert: {shop.name}.letters" in home and "<b>till" not in home
 
 
@@ -150,10 +153,10 @@ def test_the_pages_lead_from_a_topic_to_an_alert_on_its_silence(portal: Portal, 
     browser.click("=Create alert")
     browser.screenshots("alert-form")
     browser.fill("#threshold", "3")
-    browser.click("form[action='/alerts/new'] button:not([type=button])")
+    browser.press("Enter", loads=True)
     assert "needs a unit" in browser.text().lower()
     browser.fill("#threshold", "3s")
-    browser.click("form[action='/alerts/new'] button:not([type=button])")
+    browser.press("Enter", loads=True)
     shop.awaits("sales-silence", "firing")
     for name, page in (("alert", f"/teams/{shop.name}/alerts/sales-silence"), ("alerts", "/alerts"), ("alert-home", "/")):
         browser.open(portal.address + page)

@@ -71,8 +71,10 @@ extension AlertService {
                         return AlertReading(writes.recentCount, at: now, exactAt: writes.completeUntil)
                     }
                     let writer = topic.tenant == rule.tenant ? writes.writer ?? "" : ""
+                    // Portals may differ on how late reports are, so only a new write ends a silence.
+                    let hasNews = writes.writer != nil && writes.quietSince > rule.status.aboveSince ?? .none
                     return AlertReading(
-                        writes.silentMilliseconds, at: writes.completeUntil, exactAt: now,
+                        writes.silentMilliseconds, at: writes.completeUntil, exactAt: hasNews ? now : nil,
                         detail: writer.isEmpty ? "" : "Its last writer was '\(writer)'.")
                 case .refusals:
                     guard let application = try rows.alerts.application(of: rule) else {
