@@ -46,6 +46,8 @@ final class ScriptedPortal: Sendable {
         "POST tenants/pay/access-rules/repair": "{}",
         "POST tenant-names/check": #"{"violations": []}"#,
         "tenants/pay/derived-topics": #"{"items": []}"#,
+        "tenants/pay/alerts": #"{"items": []}"#,
+        "tenants/pay/webhooks": #"{"items": []}"#,
         "products": #"{"items": []}"#,
         "use-cases": #"{"items": []}"#,
         "topics": #"{"items": []}"#,

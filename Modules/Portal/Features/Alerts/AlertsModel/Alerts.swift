@@ -61,10 +61,10 @@ extension Alerts {
         switch rule.terms.measure {
         case .lag, .lagRecords: return
         case .refusals:
-            if try application(of: rule) == nil { throw refusal("is no application of tenant '\(rule.tenant)'") }
+            if try application(of: rule) == nil { throw refusal("is not an application of tenant '\(rule.tenant)'") }
         case .silence, .deadLetters:
             guard let topic = try topic(of: rule) else {
-                throw refusal("is no topic that tenant '\(rule.tenant)' owns or has access to")
+                throw refusal("is not a topic that tenant '\(rule.tenant)' owns or has access to")
             }
             if rule.terms.measure == .deadLetters, let letters = topic.settings[OwnedTopic.deadLetterSetting],
                 !letters.isEmpty

@@ -56,9 +56,9 @@ struct WebhookPages: SubjectPages {
                 help: "An incoming webhook of Slack, a workflow of Teams, or a server of your own.", isName: true,
                 autocomplete: "off"),
             .choice("format", "Format", "", formats),
-            .name(
-                "name", "Name", visit.values, help: "Alert rules refer to it by this, such as on-call.",
-                isOptional: true),
+            FormField(
+                name: "name", label: "Name", help: "Alert rules refer to it by this, such as on-call.",
+                isOptional: true, isName: true, autocomplete: "off"),
             noticesField([Webhook.allNotices]),
         ]
         parts.append(
