@@ -111,18 +111,25 @@ struct PortalReader {
             let start = ContinuousClock.now
             let body = try await session.portal.attempt(call).body
             size.note(body.count, since: start)
-            guard let page = try? RecordPage(decoding: SharedBytes(body)) else {
+            // A page that does not move on would be printed again and again.
+            guard let page = try? RecordPage(decoding: SharedBytes(body)),
+                rest.contains(where: { Self.next(in: $0, after: page) > $0.offsets.lowerBound })
+            else {
                 throw Failure(
                     "the portal at \(session.portal.url) sent records that this tool does not understand",
                     advice: ["Compare the versions of tool and node: myelin version"])
             }
             try printer.print(page)
-            rest = rest.compactMap { partition, offsets in
-                let next = page.summary.nextOffsets[PartitionIndex(partition)]?.rawValue ?? offsets.lowerBound
-                return next < offsets.upperBound ? (partition, next..<offsets.upperBound) : nil
+            rest = rest.compactMap { span in
+                let next = Self.next(in: span, after: page)
+                return next < span.offsets.upperBound ? (span.partition, next..<span.offsets.upperBound) : nil
             }
             isFirst = false
         }
+    }
+
+    private static func next(in span: Span, after page: RecordPage) -> Int64 {
+        page.summary.nextOffsets[PartitionIndex(span.partition)]?.rawValue ?? span.offsets.lowerBound
     }
 
     private func records(in partition: Int32, _ order: RecordOrder) -> PortalCall<RecordList> {

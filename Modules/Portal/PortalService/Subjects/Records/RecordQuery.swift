@@ -53,7 +53,9 @@ package struct RecordQuery: Sendable {
             .compactMap { name, text in text.map { (name, $0) } }
     }
 
-    package var isNewestFirst: Bool { order.map { $0 == .newest } ?? (from == nil && offset == nil && after == nil) }
+    package var isNewestFirst: Bool {
+        bulk == nil && (order.map { $0 == .newest } ?? (from == nil && offset == nil && after == nil))
+    }
 
     /// - Parameter now: What an age in a comparison counts from.
     func filter(at now: Timestamp) -> RecordFilter {
