@@ -14,56 +14,52 @@ from harness.protocol import cluster_wire, wire
 
 KIBIBYTES_MAX = 20 << 10
 NO_TOPICS = wire.array([])
+TRANSACTIONAL = 0x10
+# One connection can then fill the whole table.
+ONE_SHARD = {"num.network.threads": 1}
 
 
 def long_id(number: int) -> str:
     return f"{number:0200}"[::-1]
 
 
-def assert_cut(node: Node) -> None:
-    answer = node.myelin("client", "list", "--output", "json", check=False)
-    assert answer.returncode != 0 and json.loads(answer.stdout)["isCut"] and "the list is cut" in answer.stderr
-
-
-@pytest.mark.parametrize("count", [20_000, pytest.param(1_000_000, marks=pytest.mark.long)])
-def test_a_flood_of_client_ids_takes_little_memory(own_node: Callable[..., Node], count: int) -> None:
-    """Each client has the longest id and software that are kept, and a refusal."""
-    node = own_node()
+def flood_of_ids(node: Node, name: Callable[[int], str], count: int, connections: ExitStack) -> None:
+    """Each client has the longest id and software that are kept. The last ones fill the table with a topic and a refusal."""
     node.myelin("topic", "create", "logs")
-    software = wire.compact_string("s" * 100) + wire.compact_string("1") + b"\0"
-    refused = wire.produce_body("logs", wire.batch([wire.record(b"x")], checksum=0, attributes=0x10))
-    before = node.allocated_kibibytes()
-    with wire.Connection(node.kafka_port) as connection:
-        connection.ask(wire.API_VERSIONS, 3, software, flexible=True)
-        for start in range(0, count, 100):
-            requests = []
-            for number in range(start, start + 100):
-                connection.client_id = long_id(number)
-                requests.append(connection.request(wire.PRODUCE, 3, refused))
-            connection.send(b"".join(requests))
-            assert all(connection.receive() for _ in requests)
-    grown = node.allocated_kibibytes() - before
-    print(f"{count} client ids took {grown} KiB")
-    assert grown < KIBIBYTES_MAX
-    assert_cut(node)
+    connection = connections.enter_context(wire.Connection(node.kafka_port))
+    connection.ask(wire.API_VERSIONS, 3, wire.compact_string("s" * 100) + wire.compact_string("1") + b"\0", flexible=True)
+    refused = wire.produce_body("logs", wire.batch([wire.record(b"x")], attributes=TRANSACTIONAL))
+    for start in range(0, count, 200):
+        requests = []
+        for number in range(start, start + 200):
+            connection.client_id = name(number)
+            request = (wire.PRODUCE, 3, refused) if number >= count - 10_000 else (wire.METADATA, 1, NO_TOPICS)
+            requests.append(connection.request(*request))
+        connection.send(b"".join(requests))
+        assert all(connection.receive() for _ in requests)
+
+
+def flood_of_connections(node: Node, name: Callable[[int], str], count: int, connections: ExitStack) -> None:
+    limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
+    # The node keeps half of its descriptors for files.
+    for number in range(min(count, limit // 2 - 500)):
+        connections.enter_context(wire.Connection(node.kafka_port, client_id=name(number))).ask(wire.METADATA, 1, NO_TOPICS)
 
 
 @pytest.mark.long
-def test_many_connections_take_little_more_memory_with_an_id_each(own_node: Callable[..., Node]) -> None:
-    limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
-    count, grown = min(20_000, limit // 2 - 500), []
-    for name in (lambda _: long_id(0), long_id):
-        node = own_node()
-        before = node.allocated_kibibytes()
+@pytest.mark.parametrize(("flood", "count"), [(flood_of_ids, 1_000_000), (flood_of_connections, 20_000)])
+def test_a_flood_takes_little_more_memory_than_one_client(own_node: Callable[..., Node], flood: Callable[..., None], count: int) -> None:
+    sizes = []
+    for name, requests in ((lambda _: long_id(0), 20_000), (long_id, count)):
+        node = own_node(settings=ONE_SHARD)
         with ExitStack() as connections:
-            for number in range(count):
-                connection = connections.enter_context(wire.Connection(node.kafka_port, client_id=name(number)))
-                connection.ask(wire.METADATA, 1, NO_TOPICS)
-            grown.append(node.allocated_kibibytes() - before)
-    print(f"{count} connections took {grown} KiB")
-    assert grown[1] - grown[0] < KIBIBYTES_MAX
-    assert_cut(node)
+            flood(node, name, requests, connections)
+            sizes.append(node.allocated_kibibytes())
+    print(f"one client: {sizes[0]} KiB, many: {sizes[1]} KiB")
+    assert sizes[1] - sizes[0] < KIBIBYTES_MAX
+    answer = node.myelin("client", "list", "--output", "json", check=False)
+    assert answer.returncode != 0 and json.loads(answer.stdout)["isCut"] and "the list is cut" in answer.stderr
 
 
 def test_the_list_adds_up_the_brokers_and_names_one_that_does_not_answer(cluster: Cluster) -> None:

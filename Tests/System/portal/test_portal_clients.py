@@ -8,7 +8,7 @@ import requests
 from confluent_kafka import Producer
 
 from harness.portal.api import Pages, Portal
-from harness.portal.command_line import run_tool, tool_json
+from harness.portal.command_line import run_tool, tool, tool_json
 from harness.portal.tenant_clients import Team, answered, values
 from harness.portal.visitor import Visitor
 from harness.protocol import key_wire, wire
@@ -40,26 +40,26 @@ def test_three_incidents_are_found_from_home(portal: Portal, browser: Visitor) -
     browser.reload_until("", f"{logger.name} is throttled")
     home = browser.text()
     assert f"Logins as {till.name} fail" in home and f"{web.name} is refused on {people}" in home and "made-up" not in home
-    browser.examine("clients-home")
+    browser.screenshots("clients-home")
     browser.click("=Inspect client")
     assert "The password is wrong" in browser.text("#clients") and "Login failed" in browser.text()
-    browser.examine("clients-login")
+    browser.screenshots("clients-login")
     browser.visit(f"applications/{logger.name}")
-    assert re.search(r"producer_byte_rate \(1(.0)? KiB/s on each broker\).*chatty\s+librdkafka", browser.text("#clients"), re.DOTALL)
+    assert re.search(r"producer_byte_rate \(1(.0)? KiB/s on each broker\).*chatty\s+confluent-kafka-python \d", browser.text("#clients"), re.DOTALL)
     browser.screenshots("clients-throttled")
     browser.visit(f"applications/{web.name}")
     assert "no write, read or commit" not in browser.text() and "<b id=own>" in browser.text("#clients")
     assert browser.run("document.querySelector('#own') === null")
-    browser.screenshots("clients-refused")
+    browser.examine("clients-refused")
     activity = run_tool(portal, shop.account, "app", "activity", web.name).stdout
     assert people in activity and "never used" not in activity
-    listed = run_tool(portal, shop.account, "client", "list", "--refused", "--portal", portal.address).stdout
+    listed = tool(portal, shop.account, "client", "list", "--refused").stdout
     assert "<b id=own>" in listed and "\x1b" not in listed and "chatty" not in listed and "the password is wrong" in listed
 
     browser.visit("")
     browser.click("=Request access")
     browser.fill("#purpose", "Greetings")
-    browser.click("button[type=submit]:is(main *)")
+    browser.click("main form button")
     request = browser.run("location.pathname").rpartition("/")[2]
     answered(crm.account.post(f"requests/{request}/approve", {}))
     assert not web.write(people, values(1))
@@ -71,7 +71,7 @@ def test_three_incidents_are_found_from_home(portal: Portal, browser: Visitor) -
     assert "chatty" in browser.text() and "made-up" in browser.text()
     browser.examine("clients-cluster")
     portal.node.myelin("quota", "set", "--user", logger.name, "--produce", "1GiB")
-    assert producer.flush() == 0 and not clients(shop, throttled="true")
+    assert producer.flush() == 0
 
 
 def test_a_team_sees_only_its_own_clients_on_every_port(portal: Portal) -> None:

@@ -45,12 +45,12 @@ struct ClientPages: SubjectPages {
         var panel = Panel(
             names.isEmpty ? "Clients" : "Clients of \(names.joined(separator: ", "))",
             link: names.isEmpty ? nil : PageLink("All clients", all),
-            [Switch("Show", choices)] + gaps(of: list) + [
+            gaps(of: list) + [
                 table(list.clients, in: environment, narrowing: all)
                     ?? (list.gaps.isEmpty ? Callout("No such client has been seen in the last 15 minutes.") : nil)
             ])
         panel.note = "rates of the last minute"
-        return Refreshing(id: "clients", from: visit.address, everySeconds: 10, panel)
+        return Refreshing(id: "clients", from: visit.address, everySeconds: 10, Stack([Switch("Show", choices), panel]))
     }
 
     // MARK: Panels
