@@ -12,7 +12,7 @@ enum ReviewsSubject {
         indexedMembers: [
             "account", "decider,state", "nextAttemptAt", "review", "review,owner", "review,tenant", "tenant",
         ],
-        menu: [MenuEntry(.reviews, after: .teams)],
+        menu: [MenuEntry(.reviews, after: .requests)],
         errands: [("Review access", "Keep or revoke what your team has granted, by its last use.", ReviewPath.latest)],
         confirmations: [.itemsKept, .itemsRevoked])
 }
