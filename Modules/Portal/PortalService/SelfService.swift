@@ -145,7 +145,7 @@ package final class SelfService: Sendable {
         groups = GroupService(context: context, recordService: records, topicService: topics)
         transfers = TransferService(
             context: context, batchService: batches, groupService: groups, protectionService: protection,
-            recordService: records)
+            recordService: records, topicService: topics)
         handovers = HandoverService(
             context: context, applicationService: applications, productService: products, tenantService: tenants,
             termsService: terms, topicService: topics)

@@ -220,7 +220,7 @@ def test_a_group_is_moved_over_a_gap_and_its_record_to_dead_letters(portal, brow
     group = commit(job, "billing", {topic: 0})
     page = f"groups/{group}?topic={topic}&partition=0"
     browser.sign_in(team.account)
-    browser.visit(page)
+    browser.visit(f"groups/{group}")
     browser.click("=Move to this record")
     browser.click("=Move the offsets")
     assert team.get(f"groups/{group}")["partitions"][0]["committed"] == 2
@@ -231,10 +231,8 @@ def test_a_group_is_moved_over_a_gap_and_its_record_to_dead_letters(portal, brow
         browser.visit(page)
         browser.examine("next-record-actions")
         browser.click("=Move to dead letters")
-        browser.click(f"=Create {topic}.dlt")
         assert "Waiting for the consumers to stop" in browser.text()
-        assert not team.get(f"topics/{topic}.dlt/records")["items"]
-    until(lambda: "offset 2 of partition 0" in browser.text())
+    until(lambda: f"the new topic {topic}.dlt" in browser.text())
     browser.examine("dead-letter-move")
     browser.click("=Move the record")
     assert "Start the consumers again" in browser.text()

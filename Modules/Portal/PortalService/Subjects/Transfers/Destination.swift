@@ -62,7 +62,7 @@ struct Destination: Sendable {
     ///
     /// - Parameter seen: The record of the source from which `record` is made.
     func obstacle(to record: Record, from seen: SeenRecord, at now: Timestamp) -> String? {
-        if kind != nil, seen.hasMasks, !getsMaskedValues { return Self.maskedValuesObstacle(source, topic) }
+        if kind != nil, seen.hasMasks, !getsMaskedValues { return Self.maskedValuesObstacle(source, topic.tenant) }
         if kind != nil, case .unknownColumn? = seen.failure {
             return "could show a column that the masks of '\(source.name)' hide until its review. Try again later"
         }
@@ -80,8 +80,8 @@ struct Destination: Sendable {
         return RecordPart.allCases.lazy.compactMap { schemaObstacle(to: $0, of: record, from: seen) }.first
     }
 
-    static func maskedValuesObstacle(_ source: OwnedTopic, _ topic: OwnedTopic) -> String {
-        "would give the applications of '\(topic.tenant)' the masked values of '\(source.name)'. Request full access "
+    static func maskedValuesObstacle(_ source: OwnedTopic, _ team: String) -> String {
+        "would give the applications of '\(team)' the masked values of '\(source.name)'. Request full access "
             + "for one of them, or choose a topic of '\(source.tenant)'"
     }
 

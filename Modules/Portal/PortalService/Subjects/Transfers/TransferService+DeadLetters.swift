@@ -9,6 +9,7 @@ package import Tenancy
 extension TransferService {
     /// Writes a stopped group's next record to a dead-letter topic, and moves the group past it once it is stored there.
     ///
+    /// A team that has no dead-letter topic gets one under the usual name.
     /// - Returns: The request with its offset and its topic filled in.
     package func moveToDeadLetters(
         group name: String, _ wish: DeadLetterMove, in environment: String?, by account: Account, from host: String
@@ -31,10 +32,32 @@ extension TransferService {
             throw TenancyRefusal.conflict(
                 .outdated, "the group's next record there has offset \(next.offset), so nothing was changed")
         }
-        let target =
-            if let named = wish.deadLetterTopic { named } else {
-                try await deadLetterTopic(of: group, for: wish.topic, by: account)
+        let choice = NewOffsets.Choice(topic: wish.topic, partitions: [next.partition], from: next.committed)
+        var skip = NewOffsets(selection: [choice], to: "offset:\(next.offset + 1)", dryRun: true)
+        let usual = try await deadLetterTopic(of: group, for: wish.topic, by: account)
+        let target = wish.deadLetterTopic ?? usual.name
+        let move = DeadLetterMove(
+            topic: wish.topic, partition: next.partition, offset: next.offset, deadLetterTopic: target, dryRun: isDryRun
+        )
+        if usual.isNew, target == usual.name {
+            let source = try await recordService.currentEntry(of: wish.topic, in: cluster.name, for: account)
+            try recordService.requireReader(of: source)
+            _ = try await requireAccess(of: group.claimant, to: source.topic, for: target)
+            var plan = TopicPlan(name: target)
+            plan.description = "The records of \(wish.topic) that consumers could not process."
+            if let violation = try await topicService.violations(
+                of: plan, of: group.claimant, in: cluster.name, by: account
+            ).first {
+                throw TenancyRefusal.invalid(
+                    field: "deadLetterTopic",
+                    "has to name an existing topic, because '\(target)' cannot simply be created: \(violation.message)",
+                    validValue: "")
             }
+            _ = try await groupService.reset(group: name, skip, in: cluster.name, by: account)
+            guard !isDryRun else { return move }
+            RequestTrail.note { $0.isDryRun = false }
+            _ = try await topicService.create(plan, of: group.claimant, in: cluster.name, by: account)
+        }
         var destination = try await destination(target, from: wish.topic, in: cluster, as: .headers, by: account)
         guard destination.kind != nil else {
             throw TenancyRefusal.invalid(field: "deadLetterTopic", "has to be another topic", validValue: "")
@@ -52,8 +75,6 @@ extension TransferService {
         item.partition = next.partition % Int32(max(1, destination.facts.partitionCount))
         // The group's consumers have to stop only if everything else can be done.
         try await send(item, to: &destination, isDryRun: true)
-        let choice = NewOffsets.Choice(topic: wish.topic, partitions: [next.partition], from: next.committed)
-        var skip = NewOffsets(selection: [choice], to: "offset:\(next.offset + 1)", dryRun: true)
         _ = try await groupService.reset(group: name, skip, in: cluster.name, by: account)
         if !isDryRun {
             RequestTrail.note { $0.isDryRun = false }
@@ -63,9 +84,7 @@ extension TransferService {
             skip.dryRun = false
             _ = try await groupService.reset(group: name, skip, in: cluster.name, by: account)
         }
-        return DeadLetterMove(
-            topic: wish.topic, partition: next.partition, offset: next.offset, deadLetterTopic: target, dryRun: isDryRun
-        )
+        return move
     }
 
     /// Whether an attempt that failed before it had moved the group has left the letter among the latest ones. A
@@ -87,9 +106,11 @@ extension TransferService {
 
     /// The dead-letter topic that the group or the topic names, or else the one of the group's team for that topic.
     ///
-    /// - Throws: `.invalid` with the usual name, if there is none.
-    private func deadLetterTopic(of group: GroupStatus, for topic: String, by account: Account) async throws -> String {
-        if let named = group.deadLetterTopic { return named }
+    /// - Returns: With `isNew` and the usual name, if there is none.
+    private func deadLetterTopic(of group: GroupStatus, for topic: String, by account: Account) async throws -> (
+        name: String, isNew: Bool
+    ) {
+        if let named = group.deadLetterTopic { return (named, false) }
         let (team, cluster) = (group.claimant, try environment(group.environment))
         let stem = topic.tenantPrefix == team ? topic : group.name
         let named =
@@ -105,12 +126,6 @@ extension TransferService {
                     || [".dlt", "-dlt", ".dlq", "-dlq"].contains { letters.name.lowercased() == stem.lowercased() + $0 }
             }
         }
-        guard let found else {
-            throw TenancyRefusal.invalid(
-                field: "deadLetterTopic",
-                "is needed, because the group's team has no dead-letter topic for '\(topic)'. Name one, or create '\(stem).dlt'",
-                validValue: "\(stem).dlt")
-        }
-        return found.name
+        return (found?.name ?? "\(stem).dlt", found == nil)
     }
 }

@@ -24,6 +24,7 @@ package struct TransferService: SubjectService {
     @Given var groupService: GroupService
     @Given var protectionService: ProtectionService
     @Given var recordService: RecordService
+    @Given var topicService: TopicService
 
     /// A record to send, and the one of the source from which it is made.
     struct Item: Sendable {
@@ -54,7 +55,7 @@ package struct TransferService: SubjectService {
             source: source, topic: topic, sourceFacts: try await cluster.topics.describe(sourceName, readers: false),
             facts: try await cluster.topics.describe(name, readers: false), kind: name == sourceName ? nil : kind,
             sender: try await recordService.requireSender(to: topic, account),
-            erasures: Set(try await cluster.admin.erasures(of: [sourceName]).map(\.id)))
+            erasures: try await erasures(reaching: source, in: cluster))
         if let derived = try await store.read({ try $0.derived.writer(of: name, in: cluster.name) }) {
             throw destination.refusal("is written by the derived topic '\(derived.name)'. Choose another topic")
         }
@@ -89,33 +90,38 @@ package struct TransferService: SubjectService {
         let (source, topic) = (destination.source, destination.topic)
         let graph = try await cluster.admin.call(Admin.copyGraph, .with { $0.topic = topic.name })
         let holders = [topic.name] + graph.certainCopies.map(\.to)
-        let (grants, readers) = try await store.read { rows in
+        destination.getsMaskedValues = try await requireAccess(of: topic.tenant, to: source, for: topic.name)
+        let readers = try await store.read { rows in
             // Grants decide who reads any topic that is not open, and not only a sensitive one.
             var guarded = source
             if guarded.classification == .internal { guarded.classification = .confidential }
-            return (
-                try rows.access(to: source).filter {
-                    $0.operation == .read && $0.isInEffect && $0.application.hasPrefix("\(topic.tenant).")
-                },
-                try Set(holders).flatMap { try rows.protections.furtherReaders(of: $0, beyond: guarded) }
-                    .filter { !$0.hasPrefix("\(source.tenant).") }
-            )
-        }
-        if topic.tenant != source.tenant {
-            guard !grants.isEmpty else {
-                throw destination.refusal(
-                    "belongs to a team that has no access to '\(source.name)'. Request it for one of that team's "
-                        + "applications, or choose a topic of '\(source.tenant)'")
-            }
-            destination.getsMaskedValues = grants.contains { !$0.isMasked }
-            guard destination.getsMaskedValues || source.maskedFields.isEmpty else {
-                throw destination.refusal(Destination.maskedValuesObstacle(source, topic))
-            }
+            return try Set(holders).flatMap { try rows.protections.furtherReaders(of: $0, beyond: guarded) }
+                .filter { !$0.hasPrefix("\(source.tenant).") }
         }
         guard !readers.isEmpty else { return }
         throw destination.refusal(
             "would show \(listing(Set(readers).sorted())) more than their access to '\(source.name)' allows. Give them "
                 + "that access, or choose a topic that they do not read")
+    }
+
+    /// Refuses unless a team may have the source's records in its topic `name`, which its applications read in full.
+    ///
+    /// - Returns: Whether it may also have masked values.
+    func requireAccess(of team: String, to source: OwnedTopic, for name: String) async throws -> Bool {
+        guard team != source.tenant else { return true }
+        let grants = try await store.read { rows in
+            try rows.access(to: source).filter {
+                $0.operation == .read && $0.isInEffect && $0.application.hasPrefix("\(team).")
+            }
+        }
+        let isFull = grants.contains { !$0.isMasked }
+        guard grants.isEmpty || !isFull && !source.maskedFields.isEmpty else { return isFull }
+        let obstacle =
+            grants.isEmpty
+            ? "belongs to a team that has no access to '\(source.name)'. Request it for one of that team's "
+                + "applications, or choose a topic of '\(source.tenant)'"
+            : Destination.maskedValuesObstacle(source, team)
+        throw TenancyRefusal.conflict(.protected, "topic '\(name)' \(obstacle)")
     }
 
     /// Has the controller add the edge, and with it the protection of the source.
@@ -169,17 +175,50 @@ package struct TransferService: SubjectService {
             cut.cause =
                 failure.code.map { "'\(topic.name)' refuses records with \($0)" } ?? "the cluster does not answer"
         }
-        // An order covers the offsets that a topic had when it was placed, and so misses what was on its way then.
-        if let orders = try? await cluster.admin.erasures(of: [destination.source.name]) {
-            if let order = orders.first(where: { !destination.erasures.contains($0.id) }) {
-                cut.cause =
-                    "an erasure has begun meanwhile. Run 'myelin erase repeat \(order.id)', to reach these records"
+        do {
+            if try await repeatNewErasures(of: destination, in: cluster) {
+                cut.cause = "an erasure in '\(destination.source.name)' has begun meanwhile, and covers what was sent"
             }
-        } else if cut.cause.isEmpty {
-            cut.cause = "the cluster does not answer"
+        } catch {
+            cut.cause =
+                "the cluster does not say whether an erasure in '\(destination.source.name)' has begun meanwhile. If "
+                + "so, an operator has to run 'myelin erase repeat --to-end' for it"
         }
         guard cut.cause.isEmpty else { throw cut }
         return sent
+    }
+
+    /// The ids of the latest orders for a topic, or for one that it is a copy of.
+    private func erasures(reaching topic: OwnedTopic, in cluster: ClusterEnvironment) async throws -> Set<String> {
+        let orders = try await cluster.admin.erasures(of: topic.origins.isEmpty ? [topic.name] : [])
+        return Set(orders.filter { $0.topics.contains(topic.name) }.map(\.id))
+    }
+
+    /// An order covers the offsets that the topics had when it was placed, and so misses the records that were on their
+    /// way then. This runs each such order again, up to the present ends.
+    ///
+    /// - Returns: Whether there was one.
+    private func repeatNewErasures(of destination: Destination, in cluster: ClusterEnvironment) async throws -> Bool {
+        var missed = try await erasures(reaching: destination.source, in: cluster).subtracting(destination.erasures)
+        guard !missed.isEmpty else { return false }
+        let (archive, deadline) = (InternalTopic.erasures.name, clock.end(of: .call))
+        // A broker writes an order to the archive shortly after it is placed, and again with its certificate.
+        let count = Int64(2 * missed.count + 16)
+        while true {
+            let log = try await cluster.groups.logs(of: archive)[0] ?? Offset.zero..<Offset.zero
+            let latest = max(log.lowerBound, Offset(log.upperBound.rawValue - count))..<log.upperBound
+            for record in try await cluster.groups.records(of: archive, in: [(0, latest)]) {
+                guard missed.remove(String(decoding: record.key?.array ?? [], as: UTF8.self)) != nil else { continue }
+                let order = String(decoding: record.value?.array ?? [], as: UTF8.self)
+                _ = try await cluster.admin.call(
+                    Admin.erasureRepeat, .with { ($0.order, $0.reachesEnd) = (order, true) })
+            }
+            if missed.isEmpty { return true }
+            guard clock.uptime < deadline else {
+                throw ClusterTrouble.unable(environment: cluster.name, because: "\(archive) lacks an order")
+            }
+            try await clock.sleep(for: .milliseconds(200))
+        }
     }
 
     private func check(_ items: [Item], for destination: inout Destination, in cluster: ClusterEnvironment) async throws

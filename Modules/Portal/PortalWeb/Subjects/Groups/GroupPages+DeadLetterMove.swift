@@ -29,28 +29,23 @@ extension GroupPages {
             cancelHref: groupPage, isPart: true)
         var preview: (any PageContent)?
         do {
-            if !isPreview, let name = values.filled("create") {
-                let outcome = try await service.topics.create(
-                    TopicPlan(name: name), of: group.claimant, in: group.environment, by: visit.account)
-                guard case .asked(let request) = outcome else { return .seeOther(again) }
-                return .seeOther(RequestPath.page(request.id))
+            let done = try await onceStopped(waits: !isPreview) {
+                try await service.transfers.moveToDeadLetters(
+                    group: group.name, move, in: group.environment, by: visit.account, from: visit.host)
             }
-            let done = try await service.transfers.moveToDeadLetters(
-                group: group.name, move, in: group.environment, by: visit.account, from: visit.host)
             guard isPreview else { return .seeOther(groupPage.with("moved", 1)) }
+            let name = done.deadLetterTopic ?? ""
+            form.groups[0].fields[1].value = name
+            let isNew = (try? await service.topics.entry(of: name, in: group.environment, for: visit.account)) == nil
             let effect =
                 "The record at offset \(done.offset ?? 0) of partition \(partition) of \(topic) is written to "
-                + "\(done.deadLetterTopic ?? ""), which inherits that topic’s protection. Then the group skips it."
+                + "\(isNew ? "the new topic " : "")\(name), which inherits its protection. Then the group skips it."
             let target = here.with("offset", done.offset).with("deadLetterTopic", done.deadLetterTopic)
             let button = PostButton(csrf: csrf, label: "Move the record", href: target, style: "")
             preview = Refreshing(
                 id: Self.previewPart, from: nil, Panel("What changes", [Callout(effect, .warning), button]))
         } catch TenancyRefusal.conflict(.hasMembers, _) {
             preview = waiting(for: group, at: again)
-        } catch TenancyRefusal.invalid("deadLetterTopic", _, let name) where !name.isEmpty {
-            let button = PostButton(csrf: csrf, label: "Create \(name)", href: again.with("create", name), style: "")
-            preview = Panel(
-                "No dead-letter topic yet", text: "Create one, or name another topic of the team.", [button])
         } catch let refusal as TenancyRefusal {
             guard visit.refreshedPart == nil else { return Self.part(refusing: refusal) }
             RequestTrail.note { $0.refusal = refusal }

@@ -67,8 +67,18 @@ extension GroupPages {
 }
 
 extension GroupStatus {
+    /// A consumer that crashes on a record and restarts makes its group look stopped or rebalancing much of the time.
+    /// The partition is then the one that has waited longest for a commit.
     var stuckPlace: (topic: String, partition: Int32)? {
-        guard case .stuck(let topic, let partition) = cause else { return nil }
-        return (topic, partition)
+        let cause = self.cause
+        if case .stuck(let topic, let partition) = cause { return (topic, partition) }
+        var (place, longest): ((topic: String, partition: Int32)?, Int64) = (nil, cause == .stopped ? -1 : 30_000)
+        for topic in topics where cause == .stopped || cause == .rebalancing {
+            for partition in topic.partitions where partition.lag ?? 0 > 0 {
+                let wait = partition.waitMilliseconds(at: seenAt)
+                if wait > longest { (place, longest) = ((topic.name, partition.index), wait) }
+            }
+        }
+        return place
     }
 }

@@ -35,9 +35,11 @@ extension GroupPages {
             try visit.groupName(), in: visit.environment, by: visit.account)
         var form = form(replaying: group, to: visit.values["to"], visit)
         do {
-            let replay = try await service.groups.reset(
-                group: group.name, try NewOffsets(visit.values, isDryRun: isPreview),
-                origin: visit.values.filled("origin"), in: group.environment, by: visit.account)
+            let replay = try await onceStopped(waits: !isPreview) {
+                try await service.groups.reset(
+                    group: group.name, try NewOffsets(visit.values, isDryRun: isPreview),
+                    origin: visit.values.filled("origin"), in: group.environment, by: visit.account)
+            }
             guard isPreview else {
                 return .seeOther(href(GroupPath.page(group.name), in: group.environment).with("moved", 1))
             }
@@ -54,6 +56,19 @@ extension GroupPages {
             }
             guard visit.refreshedPart != nil else { return page(replaying: group, form) }
             return Self.part(refusing: refusal)
+        }
+    }
+
+    /// Repeats a confirmed change for some seconds while the group has members. A consumer that crashes on a record and
+    /// restarts is often back between the preview and the click.
+    func onceStopped<Value>(waits: Bool, _ change: () async throws -> Value) async throws -> Value {
+        let deadline = service.clock.end(of: .call)
+        while true {
+            do {
+                return try await change()
+            } catch TenancyRefusal.conflict(.hasMembers, _) where waits && service.clock.uptime < deadline {
+                try await service.clock.sleep(for: .milliseconds(250))
+            }
         }
     }
 

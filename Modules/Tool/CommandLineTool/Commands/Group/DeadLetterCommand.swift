@@ -119,7 +119,7 @@ struct DeadLetterMoveCommand: ParsableCommand, PortalCommand {
     var offset: Int64?
 
     @Option(
-        help: ArgumentHelp("Default: the dead-letter topic of the group or of the topic.", valueName: "topic"),
+        help: ArgumentHelp("Default: that of the group or of the topic, or else a new TOPIC.dlt.", valueName: "topic"),
         completion: .topics)
     var deadLetterTopic: String?
 
@@ -132,26 +132,34 @@ struct DeadLetterMoveCommand: ParsableCommand, PortalCommand {
         guard let partition = topic.message.partitions.first, topic.message.partitions.count == 1 else {
             throw Failure.usage("--topic needs one partition, as in \(topic.message.topic):0")
         }
-        func call(_ move: DeadLetterMove) -> PortalCall<DeadLetterMove> {
-            PortalCall(GroupEndpoints.moveToDeadLetters, group, query: environment.query, body: move)
-        }
-        let wish = DeadLetterMove(
-            topic: topic.message.topic, partition: partition.rawValue, offset: offset, deadLetterTopic: deadLetterTopic,
-            dryRun: true)
-        var plan: DeadLetterMove
-        do {
-            plan = try await patience.onceStopped(group, isDryRun: confirmation.validateOnly, in: context) {
-                try await portal.ask(call(wish))
+        func ask(_ move: DeadLetterMove) async throws -> DeadLetterMove {
+            do {
+                return try await patience.onceStopped(group, isDryRun: confirmation.validateOnly, in: context) {
+                    try await portal.ask(
+                        PortalCall(GroupEndpoints.moveToDeadLetters, group, query: environment.query, body: move))
+                }
+            } catch let refusal as PortalRefusal {
+                throw Failure(refusal.problem.detail)
             }
-        } catch let refusal as PortalRefusal {
-            throw Failure(refusal.problem.detail)
         }
+        var move = try await ask(
+            DeadLetterMove(
+                topic: topic.message.topic, partition: partition.rawValue, offset: offset,
+                deadLetterTopic: deadLetterTopic, dryRun: true))
         if !confirmation.validateOnly {
-            try context.confirm(plan.lines(on: context.terminal), "Move the record?", unless: confirmation.yes)
-            plan.dryRun = false
+            try context.confirm(move.lines(on: context.terminal), "Move the record?", unless: confirmation.yes)
+            move.dryRun = false
+            move = try await ask(move)
         }
-        try context.show(try await portal.verbatim(call(plan)), as: common.output)
+        try context.show(MoveReport(move: move, document: JSONValue(parsing: move.json())), as: common.output)
     }
+}
+
+private struct MoveReport: Report {
+    let move: DeadLetterMove
+    let document: JSONValue
+
+    func lines(on terminal: Terminal) -> [String] { move.lines(on: terminal) }
 }
 
 extension DeadLetterMove: Tabular {

@@ -92,7 +92,9 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
                     "This moves the committed offsets of group \(id) in \(count) on \(cluster.place) to \(to.text)."
                 ],
             "Move the offsets?", unless: confirmation.yes)
-        let done = try await reset(cluster, selection, target, validateOnly: false).partitions
+        let done = try await patience.onceStopped(id, isDryRun: false, in: context) {
+            try await reset(cluster, selection, target, validateOnly: false).partitions
+        }
         try await show(done, OffsetResetReport(resets: done, isPlan: false, newType: new), cluster, context)
     }
 
@@ -141,7 +143,7 @@ struct GroupWaitOptions: ParsableArguments {
     @Option(help: ArgumentHelp("How long to wait for the consumers to stop.", valueName: "duration"))
     var timeout = DurationArgument(milliseconds: 600_000)
 
-    /// Repeats `plan` while it is refused for the group's members.
+    /// Repeats a call while it is refused for the group's members.
     func onceStopped<Plan>(
         _ group: String, isDryRun: Bool, in context: CommandEnvironment, _ plan: () async throws -> Plan
     )
