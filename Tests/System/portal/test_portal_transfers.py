@@ -43,8 +43,8 @@ class Shop(Team):
         records = [{name: part for name, part in json.loads(line).items() if name not in ("topic", "offset")} for line in lines]
         return sorted(records, key=lambda one: one["timestamp"])
 
-    def refusal(self, source, target):
-        return answered(self.account.post(f"topics/{source}/records/copy", {"target": target}), 409)["detail"]
+    def refusal(self, source, target, account=None):
+        return answered((account or self.account).post(f"topics/{source}/records/copy", {"target": target}), 409)["detail"]
 
 
 @pytest.fixture(scope="module")
@@ -77,13 +77,13 @@ def test_a_copy_that_would_lose_records_is_refused_or_says_how_far_it_came(shop)
 def test_a_copy_inherits_masks_and_erasures_and_reaches_no_further_reader(portal, shop):
     people, target = shop.topic("people", maskedFields=["email"]), shop.topic("people-test")
     assert not shop.till.write(people, [{"key": name, "value": json.dumps({"id": name, "email": ADDRESS})} for name in ("ann", "bob")])
-    other = Team(portal, "other", shop.account)
+    other = Team(portal, "other")
     reader, theirs, shared = other.application("reader"), other.topic("loot"), shop.topic("shared")
-    assert "has no access" in shop.refusal(people, theirs)
+    assert "has no access" in shop.refusal(people, theirs, portal.administrator)
     shop.grant(reader, shared)
     assert reader.name in shop.refusal(people, shared) and reader.name in shop.refusal(shop.orders, shared)
     shop.grant(reader, people, masked=True)
-    assert "the masked values" in shop.refusal(people, theirs)
+    assert "the masked values" in shop.refusal(people, theirs, other.account)
 
     assert "the mask on email" in " ".join(shop.tool("topic", "copy", people, target, "--yes")["effects"])
     assert ADDRESS not in json.dumps(shop.get(f"topics/{target}/records")) and shop.stored(target) == shop.stored(people)
