@@ -128,7 +128,7 @@ extension Deliveries<Draft> {
             let offered = related.isEmpty ? categories.sorted() : related
             throw TenancyRefusal.invalid(
                 field: "notices",
-                "has '\(word.prefix(60))', which is no type or category of notices: there are "
+                "has '\(word.prefix(60))', which is not a type or category of notices: there are "
                     + offered.joined(separator: ", "), validValue: related.first ?? Webhook.allNotices)
         }
         return notices.contains(Webhook.allNotices) ? nil : Webhook.normalized(notices)
