@@ -465,7 +465,7 @@ let portal: [Target] = [
         "PortalAPI", .off,
         [
             "Primitives", "Text", "ClusterSecurity", "AdminProtocol", "Tenancy", "Metering", "Usage", "Ledger",
-            "SchemaRegistry",
+            "SchemaRegistry", "WireProtocol",
         ]),
     module(
         "PortalService", .off,

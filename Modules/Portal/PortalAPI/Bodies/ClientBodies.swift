@@ -37,7 +37,7 @@ package struct ClientList: APIBody {
     }
 }
 
-/// The connections that have one user, client id, address and protocol. The client chooses its id and its software's name.
+/// The connections that have one user, client id, address and protocol. The client chooses most of the texts.
 package struct ClientView: APIBody {
     package var user, clientId, address: String
     /// Whether these are failed logins. Anybody can try a name, so they need not come from `user`.

@@ -71,7 +71,7 @@ package struct ClientService: SubjectService {
     ///
     /// Each `refusal` has a running `count` since `firstAt`, and `lastMinuteCount`. `gaps` says what the list lacks.
     package func refusals(ofTeams teams: [String], in environment: ClusterEnvironment) async throws -> ClientList {
-        let teams = try await store.read { try $0.teams(teams, holdingNamesIn: environment.name) }
+        let teams = try await store.read { try self.teams(teams, holdingNamesIn: environment.name, $0) }
         guard !teams.isEmpty else { return ClientList() }
         return try await list(ClientFilter(isRefused: true), of: teams, in: environment, within: .question)
     }
@@ -103,7 +103,7 @@ package struct ClientService: SubjectService {
     }
 
     private func teams(of account: Account, in environment: ClusterEnvironment) async throws -> [String] {
-        try await store.read { try $0.teams($0.memberships(of: account).map(\.tenant), holdingNamesIn: environment.name) }
+        try await store.read { try teams($0.memberships(of: account).map(\.tenant), holdingNamesIn: environment.name, $0) }
     }
 
     /// - Parameter teams: Empty for all clients.
@@ -118,7 +118,7 @@ package struct ClientService: SubjectService {
         return try await store.read { rows in
             var list = list
             for (place, client) in list.clients.enumerated() where client.refusal != nil {
-                list.clients[place].refusal?.isRequestable = try rows.canRequest(client, in: environment.name)
+                list.clients[place].refusal?.isRequestable = try canRequest(client, in: environment.name, rows)
             }
             return list
         }
@@ -154,17 +154,17 @@ extension ClientView {
     }
 }
 
-extension StoredRows {
+extension ClientService {
     /// Leaves out a team whose name older users of the cluster begin with, because their clients are not the team's.
-    fileprivate func teams(_ names: [String], holdingNamesIn environment: String) throws -> [String] {
-        try names.filter { try find(Tenant.self, $0)?.holdsName(in: environment) == true }
+    fileprivate func teams(_ names: [String], holdingNamesIn environment: String, _ rows: StoredRows) throws -> [String] {
+        try names.filter { try rows.find(Tenant.self, $0)?.holdsName(in: environment) == true }
     }
 
     /// Every account may see the catalogue, so this tells nothing new about a topic.
-    fileprivate func canRequest(_ client: ClientView, in environment: String) throws -> Bool {
+    fileprivate func canRequest(_ client: ClientView, in environment: String, _ rows: StoredRows) throws -> Bool {
         guard let operation = client.missingGrant, let name = client.refusal?.resource,
-            let application = try find(ClientApplication.self, ClientApplication.id(environment, client.user)),
-            let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name))
+            let application = try rows.find(ClientApplication.self, ClientApplication.id(environment, client.user)),
+            let topic = try rows.find(OwnedTopic.self, OwnedTopic.id(environment, name))
         else { return false }
         return topic.tenant != application.tenant && !application.isBarred(from: operation, name)
     }
