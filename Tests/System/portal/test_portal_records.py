@@ -19,7 +19,7 @@ from harness.node import BINARIES
 from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
 from harness.portal.browser import Browser
-from harness.portal.command_line import run_tool
+from harness.portal.command_line import tool
 from harness.portal.first_steps import run, sign_in, snippet
 from harness.portal.schemas import EMAIL, ID, Team, found, parts, record, registry, tag
 from harness.producer import Producer
@@ -46,7 +46,7 @@ def order(number, email="ann@example.com", city="Rome"):
 
 def assert_the_tool_prints_what_the_api_lists(portal, team):
     for form, options in (("encoded", []), ("plain", ["--readable"])):
-        printed = run_tool(portal, team.account, "topic", "consume", team.topic, "--portal", portal.address, "-o", "json", *options)
+        printed = tool(portal, team.account, "topic", "consume", team.topic, "-o", "json", *options)
         assert [
             (one["offset"], one["key"], one["value"], {header["name"]: header["value"] for header in one["headers"]})
             for one in map(json.loads, printed.stdout.splitlines())
@@ -589,7 +589,7 @@ def test_a_record_that_is_too_large_is_reported_and_never_shown_unmasked(portal:
     listed = next(parts(team, offset=0, limit=1))
     assert (listed["items"][0]["value"], listed["items"][0]["isCut"]) == ("•••", True)
     assert "too large to show" in listed["warnings"][0]
-    printed = run_tool(portal, team.account, "topic", "consume", team.topic, "--portal", portal.address, check=False)
+    printed = tool(portal, team.account, "topic", "consume", team.topic)
     assert (printed.returncode, printed.stdout) == (1, '•••\n{"note":"x"}\n') and "were cut" in printed.stderr
 
 
