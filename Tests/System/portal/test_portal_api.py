@@ -282,7 +282,7 @@ def test_nothing_is_answered_that_the_document_does_not_say(fuzzed: tuple[list[T
 
 # What is not an operation on the portal's rows or its clusters, and so has no route.
 FORMS_WITHOUT_ROUTE = {
-    "/topics/:/records/trace": "it only searches, as GET /topics/{topic}/records/trace does",
+    "/topics/:/records/trace": "It changes nothing, and searches as the GET route of that name does.",
     "/sign-out": "A session belongs to a browser. Programs revoke their token.",
     "/cluster/drain": "Programs drain a broker through the RPC port, as 'cluster drain' does.",
     "/directory/rollback": "A person has to know that all disks were rolled back, and the report pauses every managed account.",

@@ -95,6 +95,6 @@ extension RecordPages {
             action: copyHref(of: topic, visit), csrf: visit.session.csrfToken, groups: [.init(fields: fields)],
             submit: "Show what changes", cancelHref: search.path, isPart: true)
         if let refusal { form.note(refusal) }
-        return recordPage("Copy", of: view, visit, Stack([form, preview], as: .columns))
+        return recordPage("Copy", of: view, visit, Stack([Stack([form]), preview], as: .columns))
     }
 }
