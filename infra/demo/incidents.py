@@ -18,7 +18,7 @@ QUOTA_BYTES_PER_SECOND = 8_192
 POISON_NUMBER = 4
 RESTART_SECONDS = 10
 # The portal takes three minutes with records for a rhythm.
-SIGN_UP_SECONDS = 130
+SIGN_UP_SECONDS = 190
 # librdkafka would print each refusal.
 SILENT = {"log_level": 0}
 

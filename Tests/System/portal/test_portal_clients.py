@@ -45,7 +45,7 @@ def test_three_incidents_are_found_from_home(portal: Portal, browser: Visitor) -
     assert "The password is wrong" in browser.text("#clients") and "Login failed" in browser.text()
     browser.screenshots("clients-login")
     browser.visit(f"applications/{logger.name}")
-    assert re.search(r"producer_byte_rate \(1(.0)? KiB/s on each broker\).*chatty\s+confluent-kafka-python \d", browser.text("#clients"), re.DOTALL)
+    assert re.search(r"producer_byte_rate \(now 1(.0)? KiB/s on each broker\).*chatty\s+confluent-kafka-python \d", browser.text("#clients"), re.DOTALL)
     browser.screenshots("clients-throttled")
     browser.visit(f"applications/{web.name}")
     assert "no write, read or commit" not in browser.text() and "<b id=own>" in browser.text("#clients")

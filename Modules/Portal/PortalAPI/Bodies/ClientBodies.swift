@@ -113,8 +113,8 @@ package struct ClientThrottleView: APIBody {
         }
         let limits = [limit.map { "\(amount($0)) on each broker" }, tenantLimit.map { "\(amount($0)) for its team" }]
             .compactMap(\.self).joined(separator: ", ")
-        return "the quota \(quota)\(limits.isEmpty ? "" : " (\(limits))") has delayed it by "
-            + Wording.compactDuration(milliseconds: milliseconds)
+        return "the quota \(quota)\(limits.isEmpty ? "" : " (now \(limits))") has delayed its requests by "
+            + "\(Wording.compactDuration(milliseconds: milliseconds)) in all"
     }
 }
 

@@ -46,7 +46,7 @@ extension Alerts<Draft> {
         (rule.status.unknownSince, rule.status.toldProblem) = (nil, nil)
         if !isAbove, reading.exactAt != nil {
             if rule.status.firingSince != nil {
-                try withdraw(rule, because: "It is no longer true that \(terms.condition).", path: path)
+                try withdraw(rule, because: "The alert has ended. It fires when \(terms.condition).", path: path)
             }
             (rule.status.aboveSince, rule.status.firingSince) = (nil, nil)
             return

@@ -31,7 +31,12 @@ extension TransferService {
         // The destination knows the erasures up to now, so the record has to be read after it.
         let stored = try await record(at: place, of: name, in: cluster, for: account, from: host)
         var item = destination.item(copying: stored.seen) ?? stored
-        item.record = try await edited(stored, by: edit, for: [destination.topic, destination.source], account)
+        // A topic that has the copied records of one other topic uses that topic's schemas.
+        let origins = try await store.read { [copied = destination.source.origins.filter { $0.kind == .copied }] rows in
+            try copied.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(cluster.name, $0.topic)) }
+        }
+        let writing = [destination.topic, destination.source] + (origins.count == 1 ? origins : [])
+        item.record = try await edited(stored, by: edit, for: writing, account)
         item.record.timestamp = clock.now
         if item.record.key != stored.record.key {
             let view = try await recordService.currentEntry(of: destination.topic.name, in: cluster.name, for: account)
@@ -71,7 +76,7 @@ extension TransferService {
             }
             guard schema != nil || part == .key || item.seen.schemaID == nil else {
                 throw TenancyRefusal.invalid(
-                    field: "value", "needs a schema, and '\(topics[0].name)' has none of its own", validValue: "")
+                    field: "value", "needs a schema, and '\(topics[0].name)' has none. Register one there", validValue: "")
             }
             removed.insert(SharedBytes(part == .key ? SchemaTag.keyHeader : SchemaTag.valueHeader))
             return try await recordService.encoded(text, as: part, of: topics[0], by: schema)

@@ -13,19 +13,21 @@ struct ClientTrouble {
     /// The first client that has it.
     let client: ClientView
 
-    /// One for each user and cause. The kinds take turns, so that the first few show each kind.
+    /// One for each user and cause. The kinds take turns, so that the first few show each kind. A team's quota delays all
+    /// its clients, and only the busiest stands for that.
     static func all(of clients: [ClientView], at now: Timestamp) -> [ClientTrouble] {
         var seen: Set<[String]> = []
         var lines: [[ClientTrouble]] = [[], [], []]
-        func add(_ kind: Kind, _ client: ClientView, about subject: String = "") {
-            guard seen.insert(["\(kind)", client.user, subject]).inserted else { return }
+        func add(_ kind: Kind, _ client: ClientView, about subject: [String]) {
+            guard seen.insert(["\(kind)"] + subject).inserted else { return }
             lines[kind.rawValue].append(ClientTrouble(kind: kind, client: client))
         }
-        for client in clients {
-            if client.isRefused(at: now) {
-                add(client.isLoginFailed ? .login : .refusal, client, about: client.refusal?.resource ?? "")
-            }
-            if client.isHeldBack { add(.throttle, client) }
+        for client in clients where client.isRefused(at: now) {
+            add(client.isLoginFailed ? .login : .refusal, client, about: [client.user, client.refusal?.resource ?? ""])
+        }
+        for client in clients.filter(\.isHeldBack).sorted(by: { $0.throttledRate > $1.throttledRate }) {
+            let isShared = client.throttle?.limit == nil && client.throttle?.tenantLimit != nil
+            add(.throttle, client, about: [isShared ? client.team : client.user, client.throttle?.quota ?? ""])
         }
         return lines.flatMap { $0.enumerated() }.sorted { $0.offset < $1.offset }.map(\.element)
     }
@@ -50,8 +52,8 @@ struct ClientTrouble {
             return "Anybody can try this name. If \(client.address) is yours, give it the current key, or replace the key."
         }
         guard kind == .refusal, let refusal = client.refusal else {
-            return "Its records are delayed, and time out if that lasts. Lower its rate, or have a platform administrator "
-                + "raise the quota."
+            let culprit = client.throttle?.tenantLimit == nil ? "its rate" : "the rate of the team’s busiest client"
+            return "Its records time out if that lasts. Lower \(culprit), or have a platform administrator raise the quota."
         }
         guard !refusal.missingOperation.isEmpty, !client.team.isEmpty else { return "" }
         if refusal.isRequestable == true { return "The topic’s team decides a request." }
@@ -78,7 +80,8 @@ struct ClientTrouble {
         let team = client.team
         let quota =
             account.isPlatformAdmin
-            ? PageLink("Change quota", PlatformPath.quota(of: team)) : PageLink("Show quota", UsagePath.costs(of: team))
+            ? PageLink("Change quota", PlatformPath.quota(of: team))
+            : PageLink("Compare clients", pages.href(ClientPath.own, in: environment).with("team", team))
         let action =
             switch kind {
             case .login: nil as PageLink?
@@ -86,6 +89,17 @@ struct ClientTrouble {
             case .throttle: client.throttle?.tenantLimit == nil ? nil : quota
             }
         return attention("\(cause) \(remedy)", action)
+    }
+}
+
+extension ClientView {
+    /// The rate that its quota limits.
+    fileprivate var throttledRate: Double {
+        switch throttle?.quota {
+        case "producer_byte_rate": writtenBytesPerSecond
+        case "consumer_byte_rate": readBytesPerSecond
+        default: requestsPerSecond
+        }
     }
 }
 

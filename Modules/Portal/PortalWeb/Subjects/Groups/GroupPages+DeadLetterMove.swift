@@ -33,7 +33,7 @@ extension GroupPages {
                 try await service.transfers.moveToDeadLetters(
                     group: group.name, move, in: group.environment, by: visit.account, from: visit.host)
             }
-            guard isPreview else { return .seeOther(groupPage.with("moved", 1)) }
+            guard isPreview else { return .seeOther(groupPage.with("moved", "letter")) }
             let name = done.deadLetterTopic ?? ""
             form.groups[0].fields[1].value = name
             let isNew = (try? await service.topics.entry(of: name, in: group.environment, for: visit.account)) == nil

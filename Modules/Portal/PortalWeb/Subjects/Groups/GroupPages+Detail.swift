@@ -43,9 +43,12 @@ extension GroupPages {
             partitionsPanel(of: group, linksRecords: isMember), seen.role == nil ? nil : group.membersPanel,
         ])
         let path = href(GroupPath.page(group.name), in: environment)
-        let moved = Callout("The offsets have moved. Start the consumers again.", .good)
+        let moved = Callout(
+            (visit.values["moved"] == "letter"
+                ? "The record is in the dead-letter topic, and the group has moved past it." : "The offsets have moved.")
+                + (group.members.isEmpty ? " Start the consumers again." : ""), .good)
         let parts: [(any PageContent)?] = [
-            visit.values.filled("moved") != nil && group.members.isEmpty ? moved : nil,
+            visit.values.filled("moved") != nil ? moved : nil,
             Refreshing(id: "lag", from: path, everySeconds: 10, present), next,
             Panel(lagOf: group.topics.map { ($0.name, $0) }, at: path, visit),
             Refreshing(id: "partitions", from: path, everySeconds: 10, details),

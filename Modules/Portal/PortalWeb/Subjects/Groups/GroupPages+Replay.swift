@@ -88,8 +88,8 @@ extension GroupPages {
     /// - Parameter again: The preview that the page asks for until the group has no members.
     func waiting(for group: GroupStatus, at again: PagePath) -> Refreshing {
         let sentence =
-            "Stop the group’s consumers now. This page waits until they have left, and then shows what changes. A "
-            + "consumer that was killed, or a static member, leaves when its session ends."
+            "Nothing has changed yet. Stop the group’s consumers now. This page waits until they have left, and then "
+            + "shows what changes. A consumer that was killed, or a static member, leaves when its session ends."
         let rows = group.members.map { [TableView.Cell($0.clientID, note: $0.id), TableView.Cell($0.host)] }
         let parts: [(any PageContent)?] = [Callout(sentence, .warning), TableView(["Client", "Host"], rows: rows)]
         return Refreshing(

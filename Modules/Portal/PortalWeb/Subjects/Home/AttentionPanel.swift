@@ -8,31 +8,36 @@ internal import Text
 
 /// Collects "Needs attention" on Home. Each row has one next action.
 struct AttentionPanel {
-    private static let rowCountMax = 6
+    private static let rowCountMax = (atFirst: 6, onRequest: 100)
     /// The most rows for findings, lagging groups or silent topics. One further row leads to the others.
     private static let kindCountMax = 2
     /// The default period of the page of idle resources.
     private static let idleDayCount: Int64 = 30
 
     private let choice: MapChoice
+    private let showsAll: Bool
     private var rows: [Attention] = []
     private var isDoctorLooking = false
     private var areClientsChecked = true
     private var stalledGroups: Set<String> = []
 
-    init(_ choice: MapChoice) { self.choice = choice }
+    init(_ choice: MapChoice, showsAll: Bool) { (self.choice, self.showsAll) = (choice, showsAll) }
 
     var panel: Panel {
         let tones = [Tone.bad, .warning, .sensitive, .neutral].map(\.rawValue)
-        let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }.prefix(Self.rowCountMax)
+        let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }
+            .prefix(showsAll ? Self.rowCountMax.onRequest : Self.rowCountMax.atFirst)
         let calm = Attention(
             .check, isDoctorLooking || !areClientsChecked ? .neutral : .good, "Nothing waits for you.",
             cause: isDoctorLooking
                 ? "The doctor is still looking at the cluster."
                 : areClientsChecked ? "" : "Not every broker has been checked for refused clients.")
-        var panel = Panel(
-            "Needs attention", link: PageLink("All notifications", NoticePath.list),
-            [AttentionList(rows.isEmpty ? [calm] : Array(shown))])
+        let link =
+            shown.count < rows.count && !showsAll
+            ? PageLink("Show all", choice.path.with("attention", "all").at("attention"))
+            : PageLink("All notifications", NoticePath.list)
+        var panel = Panel("Needs attention", link: link, [AttentionList(rows.isEmpty ? [calm] : Array(shown))])
+        panel.sectionID = "attention"
         panel.tags = rows.isEmpty ? [] : [Tag("\(rows.count)")]
         return panel
     }

@@ -39,6 +39,7 @@ extension HomePages {
         }
         let seconds = map == nil ? Self.buildingSeconds : try service.map.refreshSeconds(in: visit.environment)
         let source = choice.path.with("from", visit.query.filled("from"))
+            .with("attention", visit.query.filled("attention"))
         let content = Refreshing(id: "home", from: source, everySeconds: seconds, Stack(parts))
         guard visit.refreshedPart == nil else { return .part(content) }
 
@@ -85,17 +86,17 @@ extension HomePages {
         _ notices: [Notice], _ clients: (rows: [Attention], isChecked: Bool), _ overview: Overview,
         _ figures: TeamFigures, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
     ) async throws -> Panel {
-        var rows = AttentionPanel(choice)
+        var rows = AttentionPanel(choice, showsAll: visit.query.filled("attention") == "all")
         rows.add(clients: clients.rows, areChecked: clients.isChecked)
-        rows.add(notices.filter(\.wantsAttention), features: service.featureRules)
-        if visit.account.isPlatformAdmin {
-            rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value)
-        }
         let topics = visit.account.isPlatformAdmin ? nil : figures.topics.map(\.topic)
         let silent = await unlessSlow {
             try await service.topics.silentTopics(among: topics, in: visit.environment, for: visit.account)
         }
         rows.add(silent ?? [])
+        rows.add(notices.filter(\.wantsAttention), features: service.featureRules)
+        if visit.account.isPlatformAdmin {
+            rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value)
+        }
         if let map { rows.add(map, at: service.clock.now) }
         rows.add(asked: overview.asked)
         return rows.panel

@@ -54,7 +54,7 @@ struct UsagePages: SubjectPages {
         let role = try await service.tenants.role(of: account, in: team.name)
         let periods = PeriodSwitch([.week, .month, .quarter], standard: .month, at: visit.path, visit.query)
         let days = periods.chosen.days(until: .now)
-        async let quota = quotaPanel(of: team)
+        async let quota = quotaPanel(of: team, for: account)
         let status = try await service.ledger.budget(of: team.name, for: account)
         let usage = try await service.usage.summary(of: team.name, in: days, byDay: true, for: account)
         let (trend, currency) = try await service.ledger.costs(of: team.name, in: days, for: account)
@@ -121,7 +121,7 @@ struct UsagePages: SubjectPages {
         return Panel(title: "Statements", table: TableView(["Month", "State", "Total"], rows: rows))
     }
 
-    private func quotaPanel(of team: Tenant) async -> Panel {
+    private func quotaPanel(of team: Tenant, for account: Account) async -> Panel {
         let quota = team.effectiveQuota
         guard !quota.isUnlimited else {
             return Panel(title: "Quota", text: "The team has no quota. The platform’s administrators can set one.")
@@ -136,7 +136,17 @@ struct UsagePages: SubjectPages {
         ]
         var rows: [[TableView.Cell]] = []
         for environment in service.environments {
-            let known = await unlessSlow { try await environment.tenants.quotaUse(of: team.name) }
+            var known = await unlessSlow { try await environment.tenants.quotaUse(of: team.name) }
+            // The brokers give the rates of an instant, which are zero while a throttled client waits.
+            if known != nil, quota.produced ?? quota.consumed != nil,
+                let list = try? await service.clients.listIfAnswered(
+                    ClientFilter(team: team.name), in: environment.name, for: account)
+            {
+                let rates: [QuotaKey: (ClientView) -> Double] = [
+                    .producerByteRate: \.writtenBytesPerSecond, .consumerByteRate: \.readBytesPerSecond,
+                ]
+                known?.merge(rates.mapValues { Int64(min(list.clients.map($0).reduce(0, +), 1e18)) }, uniquingKeysWith: max)
+            }
             for (name, key, limit, words) in limits {
                 guard let limit else { continue }
                 let used = known?[key]
