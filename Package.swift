@@ -733,7 +733,7 @@ let clients: [Target] = [
 ]
 
 let tool: [Target] = [
-    cModule("CToolStart", links: []),
+    cModule("CLateLibraries", links: []),
     library(
         "ToolRecords", .on,
         [
@@ -847,7 +847,7 @@ let apps: [Target] = [
         ]),
     program(
         "myelin", at: "Apps/myelin", .off,
-        ["KafkaProtocol", "KafkaAdminProtocol", "Transport", "KafkaClient", "ToolRoot", "CToolStart"]),
+        ["KafkaProtocol", "KafkaAdminProtocol", "Transport", "KafkaClient", "ToolRoot", "CLateLibraries"]),
 
     // Examples that run.
     program("orders-example", at: "docs/examples/orders", .off, ["MyelinClient", "ArgumentParser"]),

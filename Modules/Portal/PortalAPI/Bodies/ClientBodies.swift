@@ -33,7 +33,9 @@ package struct ClientList: APIBody {
     }
 
     package var lastRefused: ClientView? {
-        clients.filter { $0.refusal != nil }.max { $0.refusal?.at.timestamp ?? .none < $1.refusal?.at.timestamp ?? .none }
+        clients.filter { $0.refusal != nil }.max {
+            $0.refusal?.at.timestamp ?? .none < $1.refusal?.at.timestamp ?? .none
+        }
     }
 }
 

@@ -76,7 +76,8 @@ extension TransferService {
             }
             guard schema != nil || part == .key || item.seen.schemaID == nil else {
                 throw TenancyRefusal.invalid(
-                    field: "value", "needs a schema, and '\(topics[0].name)' has none. Register one there", validValue: "")
+                    field: "value", "needs a schema, and '\(topics[0].name)' has none. Register one there",
+                    validValue: "")
             }
             removed.insert(SharedBytes(part == .key ? SchemaTag.keyHeader : SchemaTag.valueHeader))
             return try await recordService.encoded(text, as: part, of: topics[0], by: schema)

@@ -42,18 +42,22 @@ struct ClientTrouble {
     }
 
     private var cause: String {
-        guard kind != .throttle, let refusal = client.refusal else { return Words.sentence(client.throttle?.text ?? "") }
+        guard kind != .throttle, let refusal = client.refusal else {
+            return Words.sentence(client.throttle?.text ?? "")
+        }
         let isNamedInTitle = kind == .login || !refusal.resource.isEmpty
         return "\(Words.sentence(isNamedInTitle ? refusal.cause : refusal.text)) \(refusal.tally)"
     }
 
     private var remedy: String {
         guard kind != .login else {
-            return "Anybody can try this name. If \(client.address) is yours, give it the current key, or replace the key."
+            return
+                "Anybody can try this name. If \(client.address) is yours, give it the current key, or replace the key."
         }
         guard kind == .refusal, let refusal = client.refusal else {
             let culprit = client.throttle?.tenantLimit == nil ? "its rate" : "the rate of the team’s busiest client"
-            return "Its records time out if that lasts. Lower \(culprit), or have a platform administrator raise the quota."
+            return
+                "Its records time out if that lasts. Lower \(culprit), or have a platform administrator raise the quota."
         }
         guard !refusal.missingOperation.isEmpty, !client.team.isEmpty else { return "" }
         if refusal.isRequestable == true { return "The topic’s team decides a request." }
@@ -114,7 +118,8 @@ extension ClientPages {
         if troubles.count > shownCountMax {
             let list = href(visit.account.isPlatformAdmin ? ClientPath.ofCluster : ClientPath.own, in: environment)
             rows.append(
-                Attention(.app, .warning, "More clients are refused or throttled", action: PageLink("Show clients", list)))
+                Attention(
+                    .app, .warning, "More clients are refused or throttled", action: PageLink("Show clients", list)))
         }
         return (rows, isChecked)
     }

@@ -45,7 +45,8 @@ extension GroupPages {
         let path = href(GroupPath.page(group.name), in: environment)
         let moved = Callout(
             (visit.values["moved"] == "letter"
-                ? "The record is in the dead-letter topic, and the group has moved past it." : "The offsets have moved.")
+                ? "The record is in the dead-letter topic, and the group has moved past it."
+                : "The offsets have moved.")
                 + (group.members.isEmpty ? " Start the consumers again." : ""), .good)
         let parts: [(any PageContent)?] = [
             visit.values.filled("moved") != nil ? moved : nil,

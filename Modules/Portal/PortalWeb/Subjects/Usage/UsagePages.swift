@@ -145,7 +145,8 @@ struct UsagePages: SubjectPages {
                 let rates: [QuotaKey: (ClientView) -> Double] = [
                     .producerByteRate: \.writtenBytesPerSecond, .consumerByteRate: \.readBytesPerSecond,
                 ]
-                known?.merge(rates.mapValues { Int64(min(list.clients.map($0).reduce(0, +), 1e18)) }, uniquingKeysWith: max)
+                known?.merge(
+                    rates.mapValues { Int64(min(list.clients.map($0).reduce(0, +), 1e18)) }, uniquingKeysWith: max)
             }
             for (name, key, limit, words) in limits {
                 guard let limit else { continue }
