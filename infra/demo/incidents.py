@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Five things that go wrong for the made-up marketing team in its first month. docs/start/on-call.md has the cures."""
+"""Five things that go wrong for the made-up marketing team in its first month. docs/start/tour.md has the cures."""
 
 import json
 import time

@@ -10,25 +10,24 @@ from collections.abc import Iterator
 from contextlib import closing
 from datetime import date, timedelta
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 import pytest
 import yaml
 
 from harness.extremes import EXTREME_TEXTS
-from harness.node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
+from harness.node import ROOT, clean_environment
 from harness.portal.api import PASSWORD, Account
-from harness.portal.api_world import ISSUER, new_registration
+from harness.portal.api_world import new_registration
 from harness.portal.browser import LOOKS
 from harness.portal.costs import check_costs
 from harness.portal.fake_connect import SOURCE, sink
 from harness.portal.tenant_clients import answered
 from harness.portal.visitor import Visitor
-from harness.ports import free_ports, release
-from harness.today import this_date
 from harness.waiting import PATIENCE, until
 from manual.demo_tour import API, Guest, archive_usage, queries, registered
+from manual.running_demo import Demo, running_demo
 
 # The pages that can only refuse in the demo, with the reason.
 CLOSED = {"/topics/{topic}/promotion": "The demo has one environment."}
@@ -42,43 +41,10 @@ REDIRECTS = {
 FILE_TIME = timedelta(minutes=12)
 
 
-class Demo(NamedTuple):
-    administrator: Account
-    password: str
-    bootstrap: str
-    first_day: date
-    keys: str
-
-    def person(self, name: str) -> Account:
-        account = Account(self.administrator.address)
-        login = {"email": f"{name}@fernhill.example", "password": self.password}
-        account.session.headers["authorization"] = f"Bearer {answered(account.post('tokens', login), 201)['token']}"
-        return account
-
-
 @pytest.fixture(scope="module")
 def demo() -> Iterator[Demo]:
-    ports, first_day = free_ports(5), this_date()
-    flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
-    settings = [f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000", "sql.timeout.ms=120000"]
-    settings.append("portal.webhook.hosts=127.0.0.1")
-    flags += [f"--set=myelin.{setting}" for setting in settings]
-    flags += [f"--set={name}={value}" for name, value in ISSUER.items() if "portal" not in name]
-    command = [sys.executable, ROOT / "infra/demo/run", "--node", BINARIES, *flags]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:
-        try:
-            greeting = ""
-            while not greeting.endswith("ready\n"):
-                assert (line := demo.stdout.readline()), f"the demo has ended after: {greeting}"
-                greeting += line
-            assert "before this moment are made up" in greeting
-            password, keys = re.search(r"password (\S+)", greeting)[1], re.search(r"export KEYS=(\S+)", greeting)[1]
-            started = Demo(Account(f"http://127.0.0.1:{ports[0]}"), password, f"127.0.0.1:{ports[1]}", first_day, keys)
-            yield started._replace(administrator=started.person("priya"))
-        finally:
-            demo.terminate()
-    release(*ports)
-    assert demo.returncode == 0
+    with running_demo() as started:
+        yield started
 
 
 @pytest.fixture(scope="module")
