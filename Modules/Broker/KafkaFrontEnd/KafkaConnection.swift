@@ -406,8 +406,9 @@ package final class KafkaConnection: FrameHandler {
     func reviewMute() {
         let now = shard.now
         let wait = rates(ofClient: rates?.clientID)?.waitNanoseconds(at: now) ?? 0
+        // A raised quota leaves a part of the debt, and the list of clients must not go on showing the old wait.
+        if let mutedUntil, wait < (mutedUntil.nanoseconds - now.nanoseconds) / 2 { row?.endThrottle() }
         guard wait > 0 else {
-            row?.endThrottle()
             turnBudget = TurnBudget(throttledUntil: now)
             return unmute()
         }

@@ -39,7 +39,7 @@ def test_five_incidents_are_found_from_home() -> None:
         open_from_home("marketing.segments is refused on fulfilment.orders")
         browser.fill("#purpose", "Group the customers")
         browser.click("=Ask for access")
-        (request,) = (one for one in answered(demo.person("mei").get("requests"))["items"] if one["state"] == "open")
+        (request,) = answered(demo.person("mei").get("requests", params={"open": "true"}))["items"]
         answered(demo.person("mei").post(f"requests/{request['id']}/approve"))
         until(lambda: any(one["readTopics"] for one in answered(sara.get("clients", params={"user": "marketing.segments"}))["clients"]))
 

@@ -71,7 +71,7 @@ def test_three_incidents_are_found_from_home(portal: Portal, browser: Visitor) -
     assert "chatty" in browser.text() and "made-up" in browser.text()
     browser.examine("clients-cluster")
     portal.node.myelin("quota", "set", "--user", logger.name, "--produce", "1GiB")
-    assert producer.flush() == 0
+    assert producer.flush() == 0 and not clients(shop, throttled="true")
 
 
 def test_a_team_sees_only_its_own_clients_on_every_port(portal: Portal) -> None:
