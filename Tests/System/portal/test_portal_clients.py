@@ -5,12 +5,12 @@ import re
 from typing import Any
 
 import requests
-from confluent_kafka import Producer
 
 from harness.portal.api import Pages, Portal
 from harness.portal.command_line import run_tool, tool, tool_json
 from harness.portal.tenant_clients import Team, answered, values
 from harness.portal.visitor import Visitor
+from harness.producer import Producer
 from harness.protocol import key_wire, wire
 from harness.waiting import until
 
