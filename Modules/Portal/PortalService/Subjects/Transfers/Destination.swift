@@ -12,6 +12,14 @@ internal import Text
 ///
 /// - SeeAlso: docs/reference/copies.md
 struct Destination: Sendable {
+    /// A record to send, and the one of the source from which it is made.
+    struct Item: Sendable {
+        let seen: SeenRecord
+        var record: Record
+        /// Nil for the partition of the key's hash.
+        var partition: Int32?
+    }
+
     private static let contextSetting = TopicSetting.schemaContext.name
 
     let source, topic: OwnedTopic

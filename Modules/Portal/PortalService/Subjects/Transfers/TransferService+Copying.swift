@@ -141,7 +141,7 @@ extension CopyPosition {
 
 extension Destination {
     /// The record keeps its partition if the topic has as many as the source. Otherwise its key decides.
-    func item(copying seen: SeenRecord) -> TransferService.Item? {
+    func item(copying seen: SeenRecord) -> Item? {
         seen.stored.map { record in
             let isKept = record.key == nil || facts.partitionCount == sourceFacts.partitionCount
             return .init(

@@ -26,13 +26,7 @@ package struct TransferService: SubjectService {
     @Given var recordService: RecordService
     @Given var topicService: TopicService
 
-    /// A record to send, and the one of the source from which it is made.
-    struct Item: Sendable {
-        let seen: SeenRecord
-        var record: Record
-        /// Nil for the partition of the key's hash.
-        var partition: Int32?
-    }
+    typealias Item = Destination.Item
 
     /// A write has failed after it had begun.
     struct Cut: Error {
