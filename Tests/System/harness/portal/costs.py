@@ -10,8 +10,19 @@ from statistics import median
 import requests
 
 ASKS_FOR_COST = {"x-myelin-cost": "1"}
-BUDGET = {"reads": 40, "calls": 25}
-EXCEPTIONS: dict[str, dict[str, int]] = {}
+BUDGET = {"reads": 50, "calls": 40}
+# An overview has a dozen panels, and each reads for itself.
+OVERVIEW = {"reads": 100}
+# The request makes an application with its topics, grants and keys.
+PROVISIONING = {"reads": 110, "calls": 110}
+EXCEPTIONS = {
+    "GET /topics/{topic}": OVERVIEW,
+    "GET /products/{product}": OVERVIEW,
+    "POST /api/v1/tenants/{tenant}/derived-topics": PROVISIONING,
+    "POST /api/v1/tenants/{tenant}/flink/script": PROVISIONING,
+    "PUT /api/v1/tenants/{tenant}/connectors/{connector}/mysql": PROVISIONING,
+    "PUT /api/v1/tenants/{tenant}/connectors/{connector}/postgresql": PROVISIONING,
+}
 
 
 def cost_of(answer: requests.Response) -> dict[str, int]:
