@@ -7,7 +7,7 @@ internal import Settings
 package import Tenancy
 
 extension TransferService {
-    /// Writes a stopped group's next record to a dead-letter topic, and moves the group past it once it is stored there.
+    /// Writes a stopped group's next record to a dead-letter topic, and then moves the group past it.
     ///
     /// A team that has no dead-letter topic gets one under the usual name.
     /// - Returns: The request with its offset and its topic filled in.

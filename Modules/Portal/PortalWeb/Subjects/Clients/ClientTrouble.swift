@@ -13,8 +13,8 @@ struct ClientTrouble {
     /// The first client that has it.
     let client: ClientView
 
-    /// One for each user and cause. The kinds take turns, so that the first few show each kind. A team's quota delays all
-    /// its clients, and only the busiest stands for that.
+    /// One for each user and cause. The kinds take turns, so that the first few show each kind. A team's quota delays
+    /// all its clients, and only the busiest stands for that.
     static func all(of clients: [ClientView], at now: Timestamp) -> [ClientTrouble] {
         var seen: Set<[String]> = []
         var lines: [[ClientTrouble]] = [[], [], []]

@@ -87,7 +87,7 @@ extension RecordPages {
 }
 
 extension SeenRecord {
-    /// The form's fields before an edit. They leave out the headers that one line cannot show, and those stay unchanged.
+    /// The form's fields before an edit. They leave out the headers that one line cannot show, which stay unchanged.
     fileprivate var formValues: FormValues {
         var values = FormValues(value == nil ? "tombstone=on" : "")
         (values["key"], values["value"]) = (exportedKey ?? "", exportedValue ?? "")
