@@ -327,7 +327,8 @@ def addresses(demo: Demo) -> dict[str, str]:
     answered(ann.call("PUT", "tenants/tills/connectors/archive", {"config": sink("tills.cards"), "format": "json"}))
     receiver = f"{demo.administrator.address}/hook"
     answered(ann.post("tenants/tills/subscriptions", {"name": "cards-out", "topic": "tills.cards", "url": receiver}), 201)
-    names |= {"subscription": "cards-out"}
+    answered(ann.post("tenants/tills/alerts", {"name": "no-sales", "measure": "silence", "target": "tills.sales"}), 201)
+    names |= {"subscription": "cards-out", "alert": "no-sales"}
     names |= {"connector": "capture", "sink": "tills.archive", "subject": "tills.sales-value"}
     bound = answered(demo.administrator.post("applications/tills.checkout/identities", {"subject": "tour"}), 201)
     # The demo has started a review, and only a closed one has a report.
@@ -349,6 +350,8 @@ def addresses(demo: Demo) -> dict[str, str]:
     special |= {
         f"{API}/topics/{{topic}}/inferred-schema": f"{API}/{inferred}",
         f"{API}/access-reviews/{{review}}/report": f"{API}/access-reviews/{closed}/report",
+        f"{API}/topics/{{topic}}/records/trace": f"{API}/topics/tills.cards/records/trace?id=card-2",
+        "/groups/{group}/dead-letter": "/groups/inventory.buyer/dead-letter?topic=tills.sales&partition=0",
         "/completeness": pipeline, f"{API}/completeness": API + pipeline,
         "/applications/{application}/program": "/applications/tills.connect/program",
         f"{API}/deleted-tenants/{{name}}": f"{API}/deleted-tenants/gone"}
