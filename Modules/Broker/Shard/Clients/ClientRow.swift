@@ -86,7 +86,7 @@ package final class ClientRow {
     // MARK: Counting
 
     func see(software name: String, at now: Instant) {
-        if !name.isEmpty, name != software { software = name.clipped(to: 64) }
+        if !name.isEmpty, name != software { software = clipped(name, to: 64) }
         see(at: now)
     }
 
@@ -169,11 +169,9 @@ package final class ClientRow {
     }
 }
 
-extension String {
-    /// At most `count` bytes, without a part of a code point, in no more memory than they need.
-    func clipped(to count: Int) -> String {
-        var bytes = Array(utf8.prefix(count + 1))
-        if bytes.count > count { while let last = bytes.popLast(), UTF8.isContinuation(last) {} }
-        return String(decoding: bytes, as: UTF8.self)
-    }
+/// At most `count` bytes of the text, without a part of a code point, in no more memory than they need.
+func clipped(_ text: String, to count: Int) -> String {
+    var bytes = Array(text.utf8.prefix(count + 1))
+    if bytes.count > count { while let last = bytes.popLast(), UTF8.isContinuation(last) {} }
+    return String(decoding: bytes, as: UTF8.self)
 }

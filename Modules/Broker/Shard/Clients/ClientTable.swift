@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// A bounded set of clients. When it is full, the team with the most rows gives one up, so no team can crowd out another.
+/// A bounded set of clients. When it is full, the team with the most rows gives one up.
 final class ClientTable {
     private final class Team {
         var rows: [ClientRow] = []

@@ -35,7 +35,7 @@ package final class ShardClients {
         guard client.node == nil else { return nil }
         let (length, now) = (ClientRow.Key.textByteCountMax, shard.now)
         var key = ClientRow.Key(
-            user: client.principal.name.clipped(to: length), clientID: label.clientID.clipped(to: length),
+            user: clipped(client.principal.name, to: length), clientID: clipped(label.clientID, to: length),
             host: client.host, protocolName: client.listener == "RPC" ? .rpc : client.listener == "HTTP" ? .http : .kafka,
             isLoginFailed: isLoginFailed)
         key.isUnknownUser =
@@ -56,11 +56,11 @@ package final class ShardClients {
         guard event.reporter == nil, event.outcome == (isLogin ? .failed : .denied) else { return }
         let login = isLogin ? SaslRefusal(rawValue: event.detail) : nil
         guard login?.isTemporary != true else { return }
-        let cause = missing != nil ? "" : login?.cause ?? event.detail.clipped(to: 200)
+        let cause = missing != nil ? "" : login?.cause ?? clipped(event.detail, to: 200)
         row(of: event.client, label, isRefused: true, isLoginFailed: isLogin)?.note(
             ClientRow.Refusal(
                 time: event.time, firstTime: event.time, action: event.action,
-                resource: event.resources.first?.clipped(to: 270) ?? "", cause: cause, missing: missing))
+                resource: clipped(event.resources.first ?? "", to: 270), cause: cause, missing: missing))
     }
 
     /// Notes a refusal that is not audited.
@@ -75,7 +75,7 @@ package final class ShardClients {
 
     package func report(_ request: Admin.ClientListRequest) -> Admin.ClientListResponse {
         let (now, time, teams) = (shard.now, shard.wallClock, Set(request.teams))
-        let user = request.user.clipped(to: ClientRow.Key.textByteCountMax)
+        let user = clipped(request.user, to: ClientRow.Key.textByteCountMax)
         let (topicID, resource) = (shard.image.topic(named: request.topic)?.id, "topic:\(request.topic)")
         func isWanted(team: String) -> Bool {
             (teams.isEmpty || teams.contains(team)) && (user.isEmpty || team == QuotaEntity.tenant(of: user) ?? "")
