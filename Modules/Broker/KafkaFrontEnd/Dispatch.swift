@@ -100,9 +100,11 @@ struct Dispatcher {
     }
 
     private func reject(
-        _ api: APIKey, of clientID: String?, on connection: KafkaConnection, _ reason: RejectReason, because cause: String
+        _ api: APIKey, of clientID: String?, on connection: KafkaConnection, _ reason: RejectReason,
+        because cause: String
     ) {
-        shard.clients.noteRefusal(of: api.name, by: connection.client, connection.label(clientID: clientID), because: cause)
+        shard.clients.noteRefusal(
+            of: api.name, by: connection.client, connection.label(clientID: clientID), because: cause)
         connection.reject(reason)
     }
 

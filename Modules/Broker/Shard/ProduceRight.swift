@@ -13,7 +13,8 @@ package struct ProduceRight {
         guard let authorizer = shard.authorizer, !authorizer.grants(client, .write, .topic, topic) else { return true }
         let isWaived = authorizer.policy.isRehearsal
         shard.audit(
-            AuditEvent("Produce", by: client, at: shard.wallClock, on: ["topic:\(topic)"], isWaived ? .waived : .denied),
+            AuditEvent(
+                "Produce", by: client, at: shard.wallClock, on: ["topic:\(topic)"], isWaived ? .waived : .denied),
             of: label, missing: .write)
         return isWaived
     }

@@ -134,7 +134,7 @@ extension RecordSieve {
 }
 
 extension RecordSchemas {
-    /// A field that should be encrypted and has clear text, and the encrypted fields of each part that has no such field.
+    /// A field that should be encrypted and has clear text, and the encrypted fields of each other part.
     package func encryption(of record: Record) -> (clearTextField: String?, inKey: [String], inValue: [String]) {
         let (inValue, inKey) = (clearTextField(in: .value, of: record), clearTextField(in: .key, of: record))
         return (

@@ -31,7 +31,8 @@ struct ClientService: RPCSubject {
         for (id, answer) in await answers {
             switch answer {
             case .success(let report): reports.append(report)
-            case .failure(let error): reports.append(.with { $0.unreachable = [.with { ($0.nodeID, $0.error) = (id, error) }] })
+            case .failure(let error):
+                reports.append(.with { $0.unreachable = [.with { ($0.nodeID, $0.error) = (id, error) }] })
             }
         }
         var response = Admin.ClientListResponse(merging: reports)

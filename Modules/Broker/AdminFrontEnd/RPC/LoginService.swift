@@ -49,7 +49,9 @@ struct RPCLoginHandler {
 
     private func proceed(_ checked: LoginWorker.Answer, _ mechanism: SaslMechanism, _ call: RPCCall) {
         guard !checked.isBusy else { return call.fail(Self.busy) }
-        switch LoginHandler(shard: shard).judge(checked, by: mechanism, of: call.client, ClientLabel(software: call.peer.software)) {
+        switch LoginHandler(shard: shard).judge(
+            checked, by: mechanism, of: call.client, ClientLabel(software: call.peer.software))
+        {
         case .challenge(let message): call.respond(Payload(.answer(message, isComplete: false)))
         case .loggedIn(let client, let message, let milliseconds):
             call.loggedIn(as: client, forMilliseconds: milliseconds)

@@ -76,7 +76,9 @@ final class SenderGate: Sendable {
         }
         let claimed = ClientIdentity(.user(route.query["sender"] ?? ""), host: request.host, listener: "HTTP")
         throw await shards.ask(home) { (shard, reply: @escaping @Sendable (SaslRefusal) -> Void) in
-            shard.audit(AuditEvent(AuditEvent.login, by: claimed, at: now, .failed, detail: "wrong_signature"), of: request.label)
+            shard.audit(
+                AuditEvent(AuditEvent.login, by: claimed, at: now, .failed, detail: "wrong_signature"),
+                of: request.label)
             shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) {
                 reply(isCurrent ? .wrongSignature : .metadataUnavailable)
             }

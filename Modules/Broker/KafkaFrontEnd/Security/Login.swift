@@ -147,7 +147,8 @@ package struct LoginHandler {
             if let user { client.principal = .user(user) }
             kafka.metrics.loggedIn(by: mechanism, reason)
             shard.audit(
-                AuditEvent(AuditEvent.login, by: client, at: shard.wallClock, .failed, detail: reason.rawValue), of: label)
+                AuditEvent(AuditEvent.login, by: client, at: shard.wallClock, .failed, detail: reason.rawValue),
+                of: label)
             return .refused(reason)
         }
         switch checked.step {

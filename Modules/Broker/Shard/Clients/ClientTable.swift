@@ -32,7 +32,8 @@ final class ClientTable {
     /// The client's row, which is added if it is new; nil if there is no room.
     ///
     /// - Parameter isUrgent: Whether it may replace a connected client of its own team.
-    func row(_ key: ClientRow.Key, team name: @autoclosure () -> String, isUrgent: Bool, at now: Instant) -> ClientRow? {
+    func row(_ key: ClientRow.Key, team name: @autoclosure () -> String, isUrgent: Bool, at now: Instant) -> ClientRow?
+    {
         if let known = rows[key] { return known }
         if rows.count >= rowCountMax, sweptAt.map({ now.milliseconds(since: $0) >= Milliseconds.minute }) ?? true {
             sweep(at: now)
@@ -101,7 +102,9 @@ final class ClientTable {
 
     /// The teams that may lack rows; nil if any team may.
     func cutTeams(at now: Instant) -> [String]? {
-        func isRecent(_ time: Instant?) -> Bool { time.map { now.milliseconds(since: $0) <= Self.keptMilliseconds } ?? false }
+        func isRecent(_ time: Instant?) -> Bool {
+            time.map { now.milliseconds(since: $0) <= Self.keptMilliseconds } ?? false
+        }
         return isRecent(cutForAllAt) ? nil : teams.filter { isRecent($0.value.cutAt) }.map(\.key)
     }
 }

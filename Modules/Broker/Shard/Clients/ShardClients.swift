@@ -31,12 +31,15 @@ package final class ShardClients {
         row(of: client, label, isRefused: false, isLoginFailed: false)
     }
 
-    private func row(of client: ClientIdentity, _ label: ClientLabel, isRefused: Bool, isLoginFailed: Bool) -> ClientRow? {
+    private func row(of client: ClientIdentity, _ label: ClientLabel, isRefused: Bool, isLoginFailed: Bool)
+        -> ClientRow?
+    {
         guard client.node == nil else { return nil }
         let (length, now) = (ClientRow.Key.textByteCountMax, shard.now)
         var key = ClientRow.Key(
             user: clipped(client.principal.name, to: length), clientID: clipped(label.clientID, to: length),
-            host: client.host, protocolName: client.listener == "RPC" ? .rpc : client.listener == "HTTP" ? .http : .kafka,
+            host: client.host,
+            protocolName: client.listener == "RPC" ? .rpc : client.listener == "HTTP" ? .http : .kafka,
             isLoginFailed: isLoginFailed)
         key.isUnknownUser =
             isLoginFailed && shard.image.security.credentials(of: key.user).isEmpty
@@ -65,7 +68,8 @@ package final class ShardClients {
 
     /// Notes a refusal that is not audited.
     package func noteRefusal(
-        of action: String, on topic: String? = nil, by client: ClientIdentity, _ label: ClientLabel, because cause: String
+        of action: String, on topic: String? = nil, by client: ClientIdentity, _ label: ClientLabel,
+        because cause: String
     ) {
         let resources = topic.map { ["topic:\($0)"] } ?? []
         note(AuditEvent(action, by: client, at: shard.wallClock, on: resources, .denied, detail: cause), label)
@@ -86,7 +90,8 @@ package final class ShardClients {
             if let teams = table.cutTeams(at: now) { cut.formUnion(teams) } else { report.isCutForAll = true }
             for row in table.rows.values where user.isEmpty || row.key.user == user {
                 let isInTrouble =
-                    request.isRefused && row.trouble?.refusal != nil || request.isThrottled && row.throttle(at: now) != nil
+                    request.isRefused && row.trouble?.refusal != nil
+                    || request.isThrottled && row.throttle(at: now) != nil
                 guard isInTrouble || !request.isRefused && !request.isThrottled else { continue }
                 let team = QuotaEntity.tenant(of: row.key.user) ?? ""
                 guard isWanted(team: team) else { continue }
@@ -110,10 +115,14 @@ package final class ShardClients {
     }
 
     private func info(of row: ClientRow, at now: Instant, _ time: Timestamp) -> Admin.ClientInfo {
-        func timestamp(_ instant: Instant) -> Timestamp { time.advanced(byMilliseconds: instant.milliseconds(since: now)) }
+        func timestamp(_ instant: Instant) -> Timestamp {
+            time.advanced(byMilliseconds: instant.milliseconds(since: now))
+        }
         let (key, (counts, seconds)) = (row.key, row.lastMinute(at: now))
         var info = Admin.ClientInfo()
-        (info.user, info.isLoginFailed, info.clientID, info.host) = (key.user, key.isLoginFailed, key.clientID, key.host)
+        (info.user, info.isLoginFailed, info.clientID, info.host) = (
+            key.user, key.isLoginFailed, key.clientID, key.host
+        )
         (info.protocolName, info.software, info.brokers) = (key.protocolName.rawValue, row.software, [shard.node.id])
         (info.connectionCount, info.lastSeenAt) = (Int32(clamping: row.connectionCount), timestamp(row.seenAt))
         info.requestsPerSecond = counts[0] / seconds
@@ -137,8 +146,10 @@ package final class ShardClients {
         var told = Admin.ClientRefusal()
         (told.time, told.firstTime, told.count) = (refusal.time, refusal.firstTime, refusal.count)
         (told.action, told.cause) = (refusal.action, refusal.cause.isEmpty ? "no ACL allows it" : refusal.cause)
-        let parts = refusal.resource.utf8.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false)
-            .map { String(decoding: $0, as: UTF8.self) }
+        let parts = refusal.resource.utf8.split(
+            separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false
+        )
+        .map { String(decoding: $0, as: UTF8.self) }
         if parts.count == 2 { (told.resourceKind, told.resource) = (parts[0], parts[1]) }
         guard let missing = refusal.missing, let kind = ResourceKind(word: told.resourceKind) else { return told }
         told.missingOperation = (missing == .readMasked ? .read : missing).word

@@ -3,7 +3,7 @@
 /// One place that has records of a topic, or may have them.
 package struct PlaceItem: APIBody {
     /// How the records get there: `topic` for the topic itself, `tier`, `mirror`, `dead-letters`, `unmirrored`,
-    /// `archive`, `copied`, `derived`, `deleted`, `former-mirror`, `table`, `sink`, `relay`, or `inferred` from lineage.
+    /// `archive`, `copied`, `derived`, `deleted`, `former-mirror`, `table`, `sink`, `relay` or `inferred` by lineage.
     package var kind: String
     /// The position in the list of the earlier place that it hangs on; absent for the topic itself.
     package var parent: Int?

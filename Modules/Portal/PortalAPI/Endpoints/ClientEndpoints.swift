@@ -15,5 +15,6 @@ extension Parameter {
     package static let refused = Parameter(
         name: "refused", meaning: "Only refused clients; with `throttled`, both kinds", schema: ["type": "boolean"])
     package static let throttled = Parameter(
-        name: "throttled", meaning: "Only clients that a quota has delayed in the last minute", schema: ["type": "boolean"])
+        name: "throttled", meaning: "Only clients that a quota has delayed in the last minute",
+        schema: ["type": "boolean"])
 }

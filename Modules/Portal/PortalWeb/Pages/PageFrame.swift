@@ -61,7 +61,8 @@ package final class PageFrame: Sendable {
     ///
     /// - Parameter known: The session's viewer, if the caller has it already.
     func response(
-        _ page: PageView, for session: Session?, as known: Menu.Viewer? = nil, status: HTTPTypes.HTTPResponse.Status = .ok
+        _ page: PageView, for session: Session?, as known: Menu.Viewer? = nil,
+        status: HTTPTypes.HTTPResponse.Status = .ok
     ) async throws -> Response {
         var layout = Layout(
             assetVersion: assetVersion, title: page.tab.map { "\($0) · \(page.title)" } ?? page.title,

@@ -15,7 +15,8 @@ struct ClientListTests {
     init() throws { world = try ShardWorld() }
 
     private func client(_ user: String) -> ClientIdentity {
-        ClientIdentity(.user(user), by: .sasl(.scramSHA512), host: "2001:db8:1111:2222:3333:4444:5555:6666", listener: "SASL")
+        ClientIdentity(
+            .user(user), by: .sasl(.scramSHA512), host: "2001:db8:1111:2222:3333:4444:5555:6666", listener: "SASL")
     }
 
     private func list(team: String? = nil) -> Admin.ClientListResponse {
@@ -23,7 +24,8 @@ struct ClientListTests {
     }
 
     private func failLogin(as user: String, _ label: ClientLabel = ClientLabel()) {
-        clients.note(AuditEvent(AuditEvent.login, by: client(user), at: world.wallClock, .failed, detail: "wrong_secret"), label)
+        clients.note(
+            AuditEvent(AuditEvent.login, by: client(user), at: world.wallClock, .failed, detail: "wrong_secret"), label)
     }
 
     @Test("a flood of client ids and failed logins pushes out no other team's clients")
@@ -52,7 +54,9 @@ struct ClientListTests {
 
         world.skip(milliseconds: 63_000)
         answer = Admin.ClientListResponse(merging: [list()]).clients
-        #expect(answer[0].refusal?.lastMinuteCount == 0 && answer[1].writtenBytesPerSecond == 0 && answer[1].throttle == nil)
+        #expect(
+            answer[0].refusal?.lastMinuteCount == 0 && answer[1].writtenBytesPerSecond == 0 && answer[1].throttle == nil
+        )
         world.skip(milliseconds: 15 * Milliseconds.minute)
         #expect(list().clients.map(\.user) == ["shop.till"] && !row.isListed)
         world.skip(milliseconds: Milliseconds.day)

@@ -14,9 +14,12 @@ package struct ClientFilter: Sendable {
     package var isRefused, isThrottled: Bool
 
     package init(
-        team: String? = nil, user: String? = nil, topic: String? = nil, isRefused: Bool = false, isThrottled: Bool = false
+        team: String? = nil, user: String? = nil, topic: String? = nil, isRefused: Bool = false,
+        isThrottled: Bool = false
     ) {
-        (self.team, self.user, self.topic, self.isRefused, self.isThrottled) = (team, user, topic, isRefused, isThrottled)
+        (self.team, self.user, self.topic, self.isRefused, self.isThrottled) = (
+            team, user, topic, isRefused, isThrottled
+        )
     }
 }
 
@@ -61,7 +64,8 @@ package struct ClientService: SubjectService {
 
     /// The caller has read the application for the account.
     package func list(of application: ClientApplication, for account: Account) async throws -> ClientList {
-        var list = try await listIfAnswered(ClientFilter(user: application.user), in: application.environment, for: account)
+        var list = try await listIfAnswered(
+            ClientFilter(user: application.user), in: application.environment, for: account)
         // Earlier ones are those of a deleted application with the same name.
         list.clients.removeAll { $0.connections == 0 && $0.lastSeenAt.timestamp < application.createdAt }
         return list
@@ -77,11 +81,15 @@ package struct ClientService: SubjectService {
     }
 
     /// The clients of the account's applications that need attention. All accounts share one survey of the cluster.
-    package func troubled(in name: String?, for account: Account) async throws -> (clients: [ClientView], isChecked: Bool) {
+    package func troubled(in name: String?, for account: Account) async throws -> (
+        clients: [ClientView], isChecked: Bool
+    ) {
         let environment = try environment(name)
         let teams = try await teams(of: account, in: environment)
         guard account.isPlatformAdmin || !teams.isEmpty else { return ([], true) }
-        let surveyed = try? await environment.survey(\.clients, within: nil, every: .seconds(environment.isLarge ? 10 : 0)) {
+        let surveyed = try? await environment.survey(
+            \.clients, within: nil, every: .seconds(environment.isLarge ? 10 : 0)
+        ) {
             try await troubles(in: environment)
         }
         guard let troubles = surveyed?.value else { return ([], false) }
@@ -90,7 +98,8 @@ package struct ClientService: SubjectService {
     }
 
     private func troubles(in environment: ClusterEnvironment) async throws -> ClientTroubles {
-        let list = try await list(ClientFilter(isRefused: true, isThrottled: true), of: [], in: environment, within: .question)
+        let list = try await list(
+            ClientFilter(isRefused: true, isThrottled: true), of: [], in: environment, within: .question)
         let clients = try await store.read { rows in
             // Anybody can try a login under a made-up name, which must not put text on a team's home page.
             try list.clients.filter {
@@ -103,7 +112,9 @@ package struct ClientService: SubjectService {
     }
 
     private func teams(of account: Account, in environment: ClusterEnvironment) async throws -> [String] {
-        try await store.read { try teams($0.memberships(of: account).map(\.tenant), holdingNamesIn: environment.name, $0) }
+        try await store.read {
+            try teams($0.memberships(of: account).map(\.tenant), holdingNamesIn: environment.name, $0)
+        }
     }
 
     /// - Parameter teams: Empty for all clients.
@@ -114,7 +125,8 @@ package struct ClientService: SubjectService {
             ($0.teams, $0.user, $0.topic) = (teams, filter.user ?? "", filter.topic ?? "")
             ($0.isRefused, $0.isThrottled) = (filter.isRefused, filter.isThrottled)
         }
-        let list = ClientList(try await environment.ask(within: deadline) { try await $0.call(Admin.clientList, request) })
+        let list = ClientList(
+            try await environment.ask(within: deadline) { try await $0.call(Admin.clientList, request) })
         return try await store.read { rows in
             var list = list
             for (place, client) in list.clients.enumerated() where client.refusal != nil {
@@ -150,13 +162,15 @@ extension ClientView {
     /// The grant that it lacks; nil if no grant would help.
     package var missingGrant: TopicAccess.Operation? {
         guard let refusal, refusal.resourceKind == "topic", !refusal.isGranted else { return nil }
-        return refusal.missingOperation == "describe" ? .read : TopicAccess.Operation(rawValue: refusal.missingOperation)
+        return refusal.missingOperation == "describe"
+            ? .read : TopicAccess.Operation(rawValue: refusal.missingOperation)
     }
 }
 
 extension ClientService {
     /// Leaves out a team whose name older users of the cluster begin with, because their clients are not the team's.
-    fileprivate func teams(_ names: [String], holdingNamesIn environment: String, _ rows: StoredRows) throws -> [String] {
+    fileprivate func teams(_ names: [String], holdingNamesIn environment: String, _ rows: StoredRows) throws -> [String]
+    {
         try names.filter { try rows.find(Tenant.self, $0)?.holdsName(in: environment) == true }
     }
 

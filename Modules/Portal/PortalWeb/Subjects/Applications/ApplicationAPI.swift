@@ -24,7 +24,7 @@ struct ApplicationAPI: SubjectAPI {
                 ApplicationActivityView(
                     lastUsedAt: activity.lastUsedAt.map(Moment.init), days: activity.days.count,
                     writtenBytes: activity.total.written.byteCount, readBytes: activity.total.read.byteCount,
- clients: try await service.clients.list(of: application, for: call.account)))
+                    clients: try await service.clients.list(of: application, for: call.account)))
         }
         .offered(on: ApplicationPath.page(":application"), by: "app activity")
         Route(ApplicationEndpoints.applications) { call in

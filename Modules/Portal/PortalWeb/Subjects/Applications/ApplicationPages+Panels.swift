@@ -86,7 +86,9 @@ extension ApplicationPages {
 extension ApplicationActivity {
     private func lastUse(beside clients: ClientList) -> Fact {
         let name = "Last use"
-        if let lastUsedAt { return Fact(fact: name, figure: TimeText(lastUsedAt).ago, meaning: TimeText(lastUsedAt).exact) }
+        if let lastUsedAt {
+            return Fact(fact: name, figure: TimeText(lastUsedAt).ago, meaning: TimeText(lastUsedAt).exact)
+        }
         // The usage is late by up to a minute.
         if clients.clients.contains(where: { $0.writtenBytesPerSecond + $0.readBytesPerSecond > 0 }) {
             return Fact(fact: name, figure: "just now", meaning: "the figures follow within a minute")

@@ -35,10 +35,12 @@ struct ClientPages: SubjectPages {
         let filter = ClientFilter(
             team: query.filled("team"), user: query.filled("user"), topic: query.filled("topic"),
             isRefused: only == "refused", isThrottled: only == "throttled")
-        let list = try await service.clients.listIfAnswered(filter, in: environment, within: .question, for: visit.account)
+        let list = try await service.clients.listIfAnswered(
+            filter, in: environment, within: .question, for: visit.account)
         let all = href(visit.path, in: environment)
         let path = all.with("team", filter.team).with("user", filter.user).with("topic", filter.topic)
-        let choices = [("All", nil), ("Refused", "refused"), ("Throttled", "throttled")].map { (label, value: String?) in
+        let choices = [("All", nil), ("Refused", "refused"), ("Throttled", "throttled")].map {
+            (label, value: String?) in
             PageLink(label, path.with("only", value), isCurrent: value == only)
         }
         let names = [filter.team, filter.user, filter.topic].compactMap(\.self)
@@ -50,7 +52,8 @@ struct ClientPages: SubjectPages {
                     ?? (list.gaps.isEmpty ? Callout("No such client has been seen in the last 15 minutes.") : nil)
             ])
         panel.note = "rates of the last minute"
-        return Refreshing(id: "clients", from: visit.address, everySeconds: 10, Stack([Switch("Show", choices), panel]))
+        return Refreshing(
+            id: "clients", from: visit.address, everySeconds: 10, Stack([Switch("Show", choices), panel]))
     }
 
     // MARK: Panels
@@ -65,10 +68,12 @@ struct ClientPages: SubjectPages {
         var panel = Panel(
             isPartial ? "Your teams’ clients" : "Clients",
             link: list.clients.count > Self.panelRowCountMax
-                ? PageLink("All \(list.clients.count)", whole.with("user", filter.user).with("topic", filter.topic)) : nil,
+                ? PageLink("All \(list.clients.count)", whole.with("user", filter.user).with("topic", filter.topic))
+                : nil,
             gaps(of: list) + [
                 troubles.isEmpty ? nil : AttentionList(troubles),
-                table(Array(list.clients.prefix(Self.panelRowCountMax)), in: environment, showsUsers: filter.user == nil),
+                table(
+                    Array(list.clients.prefix(Self.panelRowCountMax)), in: environment, showsUsers: filter.user == nil),
             ])
         (panel.sectionID, panel.note) = ("clients", "rates of the last minute")
         return panel
@@ -80,7 +85,9 @@ struct ClientPages: SubjectPages {
         return panel(list, of: filter, in: topic.environment, visit)
     }
 
-    private func gaps(of list: ClientList) -> [(any PageContent)?] { list.gaps.map { Callout(Words.sentence($0), .warning) } }
+    private func gaps(of list: ClientList) -> [(any PageContent)?] {
+        list.gaps.map { Callout(Words.sentence($0), .warning) }
+    }
 
     // MARK: The table
 
@@ -89,20 +96,25 @@ struct ClientPages: SubjectPages {
         _ clients: [ClientView], in environment: String, showsUsers: Bool = true, narrowing list: PagePath? = nil
     ) -> (any PageContent)? {
         let rows = clients.map { client -> [Cell] in
-            let user = Cell(client.user, href: (list ?? href(ClientPath.own, in: environment)).with("user", client.user))
+            let user = Cell(
+                client.user, href: (list ?? href(ClientPath.own, in: environment)).with("user", client.user))
             let software = client.software.isEmpty ? nil : client.software
             let connections =
                 client.connections > 0
                 ? Wording.count(client.connections, "connection") : "seen \(TimeText(client.lastSeenAt.timestamp).ago)"
             return (showsUsers ? [user] : []) + [
                 Cell(client.clientId.isEmpty ? "–" : client.clientId, note: software, isCode: true),
-                Cell(client.address, note: "\(client.protocol == "kafka" ? "Kafka" : client.protocol.uppercased()), \(connections)"),
+                Cell(
+                    client.address,
+                    note: "\(client.protocol == "kafka" ? "Kafka" : client.protocol.uppercased()), \(connections)"),
                 traffic(client.writtenBytesPerSecond, client.writtenTopics),
                 traffic(client.readBytesPerSecond, client.readTopics),
                 state(of: client, in: environment),
             ]
         }
-        let columns: [TableView.Column] = [.text("Client id"), .text("Address"), .text("Writes"), .text("Reads"), .text("State")]
+        let columns: [TableView.Column] = [
+            .text("Client id"), .text("Address"), .text("Writes"), .text("Reads"), .text("State"),
+        ]
         return TableView(columns: (showsUsers ? [.text("User")] : []) + columns, rows: rows)
     }
 
@@ -118,14 +130,17 @@ struct ClientPages: SubjectPages {
         var (tags, notes) = ([Tag](), [String]())
         if let refusal = client.refusal {
             let tone: Tone = client.isRefused(at: service.clock.now) ? .bad : .neutral
-            tags.append(Tag(client.isLoginFailed ? "Login failed" : refusal.isGranted ? "Granted since" : "Refused", tone))
+            tags.append(
+                Tag(client.isLoginFailed ? "Login failed" : refusal.isGranted ? "Granted since" : "Refused", tone))
             notes.append("\(Words.sentence(refusal.text)) \(refusal.tally)")
         }
         if let throttle = client.throttle {
             tags.append(Tag("Throttled", .warning))
             notes.append(Words.sentence(throttle.text))
         }
-        guard !tags.isEmpty else { return Cell("", tags: [client.connections > 0 ? Tag("Connected", .good) : Tag("Not connected")]) }
+        guard !tags.isEmpty else {
+            return Cell("", tags: [client.connections > 0 ? Tag("Connected", .good) : Tag("Not connected")])
+        }
         let request = requestLink(for: client, in: environment)
         return Cell(request?.label ?? "", note: notes.joined(separator: " "), href: request?.href, tags: tags)
     }

@@ -23,10 +23,12 @@ struct ApplicationActivityCommand: ParsableCommand, PortalCommand {
             activity.lastRefusal.map { "; at \($0.at.text) \($0.text)" }
             ?? (activity.areRefusalsChecked == false ? "; refusals were not checked" : "")
         let use =
-            activity.lastUsedAt.map { "last used at \($0.text)" } ?? (refusal.isEmpty ? "never used" : "no use has succeeded")
+            activity.lastUsedAt.map { "last used at \($0.text)" }
+            ?? (refusal.isEmpty ? "never used" : "no use has succeeded")
         let traffic =
             "wrote \(activity.writtenBytes) bytes and read \(activity.readBytes) bytes in \(activity.days) days"
         try context.show(
-            Sentence("\(use); \(traffic)\(refusal)".printable, try JSONValue(parsing: activity.json())), as: common.output)
+            Sentence("\(use); \(traffic)\(refusal)".printable, try JSONValue(parsing: activity.json())),
+            as: common.output)
     }
 }

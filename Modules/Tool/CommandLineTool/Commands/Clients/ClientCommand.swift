@@ -29,7 +29,8 @@ struct ClientListCommand: ParsableCommand, TeamCommand {
               myelin client list --topic payments.orders --output json | jq -r '.clients[].software'
             """)
 
-    @Option(name: [.long, .customLong("user")], help: ArgumentHelp("Only of this application or user.", valueName: "name"))
+    @Option(
+        name: [.long, .customLong("user")], help: ArgumentHelp("Only of this application or user.", valueName: "name"))
     var application: String?
 
     @Option(name: [.customLong("team"), .long], help: ArgumentHelp("Only of this team.", valueName: "name"))
@@ -57,7 +58,8 @@ struct ClientListCommand: ParsableCommand, TeamCommand {
 
     func run(_ session: TeamSession, in context: CommandEnvironment) async throws {
         let call = session.call(ClientEndpoints.clients).adding("user", application).adding("tenant", tenant)
-            .adding("topic", topic).adding("refused", refused ? "true" : nil).adding("throttled", throttled ? "true" : nil)
+            .adding("topic", topic).adding("refused", refused ? "true" : nil).adding(
+                "throttled", throttled ? "true" : nil)
         try show(try await session.portal.call(call), in: context)
     }
 
@@ -73,7 +75,9 @@ private struct ClientListReport: Report {
     let document: JSONValue
 
     func lines(on terminal: Terminal) -> [String] {
-        guard !list.clients.isEmpty else { return [list.gaps.isEmpty ? "no clients" : "no clients in the part that was checked"] }
+        guard !list.clients.isEmpty else {
+            return [list.gaps.isEmpty ? "no clients" : "no clients in the part that was checked"]
+        }
         var table = Table([
             .text("USER"), .text("CLIENT ID"), .text("ADDRESS"), .text("SOFTWARE"), .number("CONNECTIONS"),
             .number("WRITES"), .number("READS"), .text("STATE"),
@@ -81,7 +85,9 @@ private struct ClientListReport: Report {
         func rate(_ bytes: Double) -> Cell { bytes > 0 ? "\(Wording.bytes(Int64(bytes.rounded(.up))))/s" : "-" }
         var notes: [String] = []
         for client in list.clients {
-            let refusal = client.refusal.map { client.isLoginFailed ? "login failed" : $0.isGranted ? "granted since" : "refused" }
+            let refusal = client.refusal.map {
+                client.isLoginFailed ? "login failed" : $0.isGranted ? "granted since" : "refused"
+            }
             let state = [refusal, client.throttle.map { _ in "throttled" }].compactMap(\.self).joined(separator: ", ")
             table.add([
                 Cell(client.user), Cell(client.clientId.isEmpty ? "-" : client.clientId), Cell(client.address),
@@ -91,7 +97,9 @@ private struct ClientListReport: Report {
             ])
             let name = "\(client.user), '\(client.clientId)' at \(client.address)"
             if let refusal = client.refusal {
-                notes.append("\(name): \(refusal.text) (\(Wording.count(refusal.count, "refusal")), the last at \(refusal.at.text))")
+                notes.append(
+                    "\(name): \(refusal.text) (\(Wording.count(refusal.count, "refusal")), the last at \(refusal.at.text))"
+                )
             }
             if let throttle = client.throttle { notes.append("\(name): \(throttle.text)") }
         }
