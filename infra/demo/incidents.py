@@ -49,7 +49,7 @@ def mailer(client: Client) -> None:
                     continue
                 if not isinstance(json.loads(message.value() or b"{}").get("percent"), int):
                     break
-                consumer.commit(message)
+                consumer.commit(message=message)
             # The crash takes a moment, in which the group still has its member.
             client.stopping.wait(RESTART_SECONDS)
         client.stopping.wait(RESTART_SECONDS)
