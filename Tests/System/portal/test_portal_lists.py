@@ -11,6 +11,7 @@ BOUNDS = {
     "one item for each cluster or node, and the doctor's abridged findings": [
         "/environments", "/health", "/cluster", "/access-reviews/{review}"],
     "at most 2,000 clients, and the answer says whether it is cut": ["/clients"],
+    "at most 20 topics with 50 matches each, and the answer names what it lacks": ["/topics/{topic}/records/trace"],
     "the mechanisms and issuers that a cluster's settings name": ["/login-options"],
     "the samples of a fixed period": ["/topics/{topic}/traffic", "/groups/{group}/history", "/cluster/history"],
     "the factors that the code declares": ["/product-gate"],
